@@ -1,7 +1,7 @@
 public import Foundation
 internal import RoostModel
 
-/// What a timeline shows.
+/// An item in a chat's timeline: a message, or an event such as somebody joining.
 public enum ChatEntry: Identifiable, Equatable, Sendable {
     case message(ChatMessage)
     case event(ChatEvent)
@@ -16,9 +16,9 @@ public enum ChatEntry: Identifiable, Equatable, Sendable {
     var message: ChatMessage? { if case .message(let message) = self { message } else { nil } }
 }
 
-/// Who joined, left or changed what, as an app shows it.
+/// A change of a conversation's members or settings, as an app shows it.
 public struct ChatEvent: Equatable, Sendable {
-    /// Nil for an operator.
+    /// The user who made the change, or nil if an operator of the server made it.
     public let sender: ChatUser?
     public let added: [ChatUser]
     public let removed: [ChatUser]

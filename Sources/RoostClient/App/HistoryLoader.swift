@@ -5,10 +5,10 @@ internal import RoostModel
     private static let page = 50
 
     private let id: ConversationID
-    /// Nil for the chat itself.
+    /// The seq of the thread's root, or nil if this loader serves the chat itself.
     let root: UInt64?
     private let messenger: Messenger
-    /// What is loaded has to be loaded again.
+    /// Whether the loaded messages are out of date, and have to be loaded again.
     var isStale = false
     private var hasLoaded = false
 
@@ -18,19 +18,20 @@ internal import RoostModel
         self.messenger = messenger
     }
 
-    /// Nil once the chat or the thread is closed.
+    /// The timeline that this loader fills, or nil once the chat or the thread is closed.
     private var loaded: Timeline? {
         messenger.chats[id]?.loaders.contains { $0 === self } == true ? messenger.state[id, root] : nil
     }
 
-    /// Puts an empty timeline in place, and fills it from the store.
+    /// Puts an empty timeline in place, and fills it from the device's store.
     func begin(with empty: Timeline) async {
-        // Frames that come while the store is read wait behind the end.
+        // With `hasNewer` set, the timeline holds back the messages that arrive while the store is read, and adds them
+        // after the stored ones.
         messenger.state[id, root] = empty
         messenger.state[id, root]?.jump(to: [], hasOlder: true, hasNewer: true)
         await messenger.saved()
         let stored: [MessageRecord] = (try? await messenger.store.messages(in: id, line: empty.line)) ?? []
-        let page: [MessageRecord] = messenger.change { $0.upToDate(stored) }
+        let page = messenger.change { $0.upToDate(stored) }
         update {
             $0.append(page, hasNewer: false)
             if page.first?.seq == 1 { $0.prepend([], hasOlder: false) }
@@ -41,7 +42,7 @@ internal import RoostModel
         guard loaded?.hasOlder == true else { return }
         let before = loaded?.messages.first?.seq
         let page = try await read([("before", before?.description)])
-        // After a jump it does not connect any more.
+        // If the user has jumped elsewhere meanwhile, the page is no longer adjacent to the loaded messages.
         guard before == nil || before == loaded?.messages.first?.seq else { return }
         update(write(page, before: before)) { $0.prepend(page, hasOlder: page.count == Self.page) }
     }
@@ -56,7 +57,7 @@ internal import RoostModel
     func jump(to seq: UInt64) async throws(RoostError) {
         guard loaded?[seq] == nil, Message.seqs.contains(seq) else { return }
         let half = Self.page / 2
-        let reloads: Int? = messenger.state.reloads[id]
+        let reloads = messenger.state.reloads[id]
         let older = try await read([("before", "\(seq + 1)")], size: half)
         let newer = try await read([("after", "\(seq)")], size: half)
         guard reloads == messenger.state.reloads[id] else { return try await jump(to: seq) }
@@ -71,7 +72,7 @@ internal import RoostModel
     private func loadLatest() async throws(RoostError) {
         let known = messenger.state.conversations[id]?.lastSeq ?? 0
         let page = try await read([])
-        // Only what has come since is kept.
+        // Of the messages that are held already, only those that have arrived since the request are kept.
         let newer = loaded?.arrived.filter { $0.seq > max(known, page.last?.seq ?? 0) }.sorted { $0.seq < $1.seq } ?? []
         update(write(page + newer, before: nil)) { $0.restart(with: page + newer, hasOlder: page.count == Self.page) }
     }
@@ -80,7 +81,8 @@ internal import RoostModel
         try await messenger.history(of: id, place, in: loaded?.line ?? .all, size: size)
     }
 
-    /// The pages of a thread are not stored, because they would leave holes.
+    /// Returns the write that stores a page. A thread's pages are not stored, because they would leave gaps among the
+    /// conversation's stored messages.
     private func write(_ page: [MessageRecord], before: UInt64?) -> StoreWrite? {
         root == nil ? .page(page, before: before, isMainLine: loaded?.line == .main) : nil
     }
@@ -102,13 +104,13 @@ internal import RoostModel
         return isStale || !hasLoaded && !loaded.hasNewer || !messenger.state.missing(in: id, thread: root).isEmpty
     }
 
-    /// Gets the first page, what is stale, what loaded messages answer, what was erased too early, and what has
-    /// no revision.
+    /// Loads whatever the timeline lacks: the first page, a replacement for stale messages, the messages that loaded
+    /// ones reply to, those that were erased before they had expired, and those that were stored without a revision.
     func complete() async throws(RoostError) {
         while isIncomplete, let loaded {
             let newest = messenger.state.conversations[id]?.lastSeq ?? 0
             if isStale || !hasLoaded && newest > (loaded.messages.last?.seq ?? 0) + 200 {
-                // It may become stale again while the page is on its way.
+                // The flag is cleared first, because the timeline may become stale again while the page is on its way.
                 isStale = false
                 do throws(RoostError) { try await loadLatest() } catch {
                     isStale = true
@@ -136,7 +138,7 @@ extension LiveChat {
 
     public func loadOlder() async throws(RoostError) { try await history.loadOlder() }
     public func loadNewer() async throws(RoostError) { try await history.loadNewer() }
-    /// Loads the messages around one, such as a hit of a search, in place of the others.
+    /// Replaces the loaded messages with those around `seq`, for example to show a search hit.
     public func jump(to seq: UInt64) async throws(RoostError) { try await history.jump(to: seq) }
     public func jumpToLatest() async throws(RoostError) { try await history.jumpToLatest() }
 }

@@ -2,22 +2,23 @@ public import Foundation
 public import Observation
 public import RoostModel
 
-/// An open conversation, for an app's views to observe. What the user does here is shown at once, and sent when there is
-/// a connection, also after a restart.
+/// An open conversation, for an app's views to observe. What the user does here is shown at once, and sent when there
+/// is a connection, even after the app has restarted.
 @MainActor @Observable
 public final class LiveChat: Identifiable {
     public nonisolated let id: ConversationID
     public private(set) var conversation: ChatSummary
-    /// Oldest first, with those that are not sent yet at the end. Replies in threads are among them as quotes, unless the
-    /// messenger was made with `threads`.
+    /// The loaded messages, oldest first, followed by those that are not sent yet. Replies in threads appear among them
+    /// and quote their thread's root, unless the messenger was made with `threads`.
     public private(set) var messages: [ChatMessage] = []
-    /// The same, with who joined or changed what between them, if the messenger was made with `events`.
+    /// The same messages as `messages`. If the messenger was made with `events`, events such as somebody joining stand
+    /// between them.
     public private(set) var timeline: [ChatEntry] = []
     public private(set) var hasOlder = true
-    /// Only after `jump(to:)`.
+    /// Whether there are newer messages than the loaded ones. This is true only after `jump(to:)`.
     public private(set) var hasNewer = false
 
-    /// The first message that was unread when the chat was opened, for a line above it.
+    /// The first message that was unread when the chat was opened. An app can draw a divider above it.
     public var firstUnread: ChatMessage? {
         let isSelfChat = conversation.type == .`self`
         return messages.first {
@@ -26,10 +27,10 @@ public final class LiveChat: Identifiable {
     }
 
     private let unread: (after: UInt64, upTo: UInt64)
-    /// It holds this chat too, until `close`.
+    /// The messenger also holds this chat, and `close` breaks that reference cycle.
     let messenger: Messenger
     let history: HistoryLoader
-    /// The open threads, by root.
+    /// The open threads, by the seq of their root.
     @ObservationIgnored var threads: [UInt64: LiveThread] = [:]
     @ObservationIgnored var openCount = OpenCount()
     @ObservationIgnored private var typedAt: ContinuousClock.Instant?
@@ -51,7 +52,8 @@ public final class LiveChat: Identifiable {
         for thread in threads.values { thread.show(state) }
     }
 
-    /// Call it once for each `open`. After the last call, the chat and its threads are not updated any more.
+    /// Call this once for each `Messenger.open`. After the last call, the chat and its threads are not updated any
+    /// more.
     public func close() {
         openCount.close()
         if openCount.isUnused { end() }
@@ -67,11 +69,13 @@ public final class LiveChat: Identifiable {
 
     // MARK: Writing
 
-    /// Returns the id of the message in `messages`, whose `delivery` tells what becomes of it.
+    /// Sends a text, and returns the id under which it appears in `messages`. The message's `delivery` tells what
+    /// becomes of it.
     /// - Parameters:
-    ///   - thread: the seq of the message in whose thread it is a reply.
-    ///   - poll: the text is its question. Like a reply, it fails with `unsupported` at a node before version 1.2.
-    /// - Throws: `overloaded` if too much is waiting, or what is wrong with the message.
+    ///   - thread: the seq of the message in whose thread the new message is a reply.
+    ///   - poll: a poll whose question is the text. Like a reply in a thread, a poll fails with `unsupported` at a node
+    ///     before version 1.2.
+    /// - Throws: `overloaded` if too much is waiting to be sent, or an error that says what is wrong with the message.
     @discardableResult
     public func send(
         _ text: String, replyTo: ChatMessage? = nil, mentions: [UserID] = [], files: [OutgoingFile] = [],
@@ -82,7 +86,8 @@ public final class LiveChat: Identifiable {
             alsoInMain: alsoInMain, poll: poll, preview: preview)
     }
 
-    /// - Parameter ttl: seconds after which it disappears. The default is the conversation's `ttl`.
+    /// Sends a message with any JSON content, and returns the id under which it appears in `messages`.
+    /// - Parameter ttl: the seconds after which the message disappears. The default is the conversation's `ttl`.
     @discardableResult
     public func send(
         content: JSONValue, type: String, replyTo: ChatMessage? = nil, mentions: [UserID] = [],
@@ -102,7 +107,7 @@ public final class LiveChat: Identifiable {
         return ChatMessage.ID(sender: messenger.state.me, message: operation.id)
     }
 
-    /// Sends a copy of a message of any conversation here. No file is uploaded again.
+    /// Sends a copy of a message from any conversation to this conversation. No file is uploaded again.
     public func forward(_ message: ChatMessage) throws(RoostError) {
         guard seq(of: message) != nil, !message.isDeleted else {
             throw RoostError(.unknownMessage, "the message is deleted, or not sent yet")
@@ -115,10 +120,11 @@ public final class LiveChat: Identifiable {
             ).written(under: conversation.ttl))
     }
 
-    /// How long slow mode still holds back the messages that are `sending`, if it does.
+    /// Returns how long the conversation's slow mode still holds back the messages that are `sending`, or nil if it
+    /// does not.
     public func slowModeWait() async -> Duration? { await messenger.link.session?.slowModeWait(in: id) }
 
-    /// Sends a message that has failed again.
+    /// Tries again to send a message that has failed.
     public func retry(_ message: ChatMessage) {
         guard var record = messenger.state.pendingRecord(message.id.message), record.refusal != nil else { return }
         record.refusal = nil
@@ -131,19 +137,22 @@ public final class LiveChat: Identifiable {
         if seq(of: message) == nil { try? delete(message) }
     }
 
-    /// A message that is not sent yet is sent as edited, and one that has failed needs a `retry`.
-    /// - Parameter mentions: nil keeps those of the message.
+    /// Edits a message. A message that is not sent yet is sent with the new text, and a message that has failed still
+    /// needs a `retry`.
+    /// - Parameter mentions: the new mentions, or nil to keep those of the message.
     public func edit(_ message: ChatMessage, to text: String, mentions: [UserID]? = nil) throws(RoostError) {
         try change(message, "edit") {
-            ($0.type, $0.content, $0.mentions) = (message.type, .string(text), mentions.map(Self.spelt))
+            $0.type = message.type
+            $0.content = .string(text)
+            $0.mentions = mentions.map(Self.spelt)
         }
     }
 
-    /// For everybody. A message that is not sent yet never is. If a node may have it already, it is deleted there as soon
-    /// as there is a connection.
+    /// Deletes a message for everybody. A message that is not sent yet is never sent. If a node may have it already, it
+    /// is deleted there as soon as there is a connection.
     public func delete(_ message: ChatMessage) throws(RoostError) { try change(message, "delete") { _ in } }
 
-    /// Adds the user's reaction, or takes it back if it is there.
+    /// Adds the user's reaction, or removes it if the user has already reacted with this emoji.
     public func react(to message: ChatMessage, with emoji: String) throws(RoostError) {
         let shown: [ChatMessage] =
             messages + threads.values.flatMap { $0.messages + [$0.summary.root].compactMap { $0 } }
@@ -161,29 +170,33 @@ public final class LiveChat: Identifiable {
     {
         guard !message.isDeleted else { throw RoostError(.unknownMessage, "the message is deleted") }
         var operation = OperationRecord(op: op, conversation: message.conversation, seq: seq(of: message))
-        (operation.thread, operation.alsoInMain) = (message.thread, message.isAlsoInMain ? true : nil)
+        operation.thread = message.thread
+        operation.alsoInMain = message.isAlsoInMain ? true : nil
         fill(&operation)
         guard operation.seq == nil else { return try messenger.perform(operation) }
-        let target: PendingRecord? = messenger.state.pendingRecord(message.id.message)
+        let target = messenger.state.pendingRecord(message.id.message)
         guard let target, target.refusal == nil || op == "edit" || op == "delete" else { throw ChatState.notSent }
         try messenger.perform(operation, target: target.operation.id)
     }
 
-    /// The app may hold a copy from before the message was accepted.
+    /// Returns the current seq of a message. The app may hold a copy from before the message was accepted, or from
+    /// before the cluster was restored.
     func seq(of message: ChatMessage) -> UInt64? {
         if let seq = message.seq, !messenger.state.heldAtRestore.contains(message.id.message) { return seq }
-        let loaded: [MessageRecord] = messenger.state.timelines[message.conversation]?.all ?? []
+        let loaded = messenger.state.timelines[message.conversation]?.all ?? []
         return loaded.last { $0.id == message.id.message && $0.sender == message.id.sender }?.seq
     }
 
-    /// Threads are not nested, so a reply to a reply goes into the thread of that one.
+    /// Returns the root of the thread for a reply to `seq`. Threads are not nested, so a reply to a reply goes into the
+    /// same thread.
     private func knownRoot(of seq: UInt64) -> UInt64 { messenger.state.timelines[id]?.lookUp(seq)?.thread ?? seq }
 
     private static func spelt(_ users: [UserID]) -> [String] { users.map { $0 == .everybody ? "all" : "\($0)" } }
 
     // MARK: Streamed answers
 
-    /// As `RoostSession.stream`. It needs a messenger that is resumed, and `suspend` cuts it off.
+    /// Sends a message that readers see growing piece by piece, as `RoostSession.stream` does. The messenger must be
+    /// resumed, and `suspend` cuts the message off.
     @discardableResult
     public func stream<Pieces: AsyncSequence & Sendable>(
         _ pieces: Pieces, type: String = "text", replyTo: ChatMessage? = nil, thread: UInt64? = nil,
@@ -202,24 +215,28 @@ public final class LiveChat: Identifiable {
 
     // MARK: Signals
 
-    /// Up to this message, or all. Call it whenever what the user sees changes: the mark stays before an answer that is
-    /// still being written, so that its end is unread unless this is called again.
-    /// - Parameter includingThreads: marks the replies in all threads too, and not only the main line.
+    /// Marks the messages up to `message` as read, or all messages if it is nil.
+    ///
+    /// Call this whenever what the user sees changes. The read mark stays before a streamed answer that is still being
+    /// written, so the finished answer is unread unless this is called again.
+    /// - Parameter includingThreads: whether to mark the replies in all threads too, and not only the messages outside
+    ///   threads.
     public func markRead(upTo message: ChatMessage? = nil, includingThreads: Bool = false) async {
         if let message, message.seq != nil, seq(of: message) == nil { return }
         await messenger.markRead(id, upTo: message?.seq, includingThreads: includingThreads)
     }
 
-    /// Call it for each change of the draft, and others see that the user is typing.
+    /// Tells the other members that the user is typing. Call this for each change of the draft.
     public func keystroke() async {
         if let typedAt, .now < typedAt + .seconds(4) { return }
         typedAt = .now
         await messenger.link.session?.signalTyping(in: id)
     }
 
-    // MARK: The user's own view of it. These need a connection.
+    // MARK: The user's own settings and deletions, which need a connection
 
-    /// - Parameter mutedUntil: a past date unmutes it.
+    /// Changes the user's own settings for this conversation. Nil leaves a setting as it is.
+    /// - Parameter mutedUntil: when the muting ends. A past date unmutes the conversation.
     public func changeSettings(mutedUntil: Date? = nil, isArchived: Bool? = nil, isPinned: Bool? = nil)
         async throws(RoostError)
     {
@@ -232,9 +249,9 @@ public final class LiveChat: Identifiable {
 
     /// Removes all messages so far from the user's devices, for good.
     public func clear() async throws(RoostError) {
-        // The user's own reply is loaded before a node has counted it.
+        // The user's own reply in a thread may be loaded before the conversation's `lastSeq` includes it.
         let loaded: UInt64 = messenger.state.timelines[id]?.all.map(\.seq).max() ?? 0
-        let last: UInt64 = max(loaded, messenger.state.conversations[id]?.lastSeq ?? 0)
+        let last = max(loaded, messenger.state.conversations[id]?.lastSeq ?? 0)
         try await set(["cleared_to": .integer(Int64(clamping: last))])
     }
 
@@ -243,7 +260,7 @@ public final class LiveChat: Identifiable {
         try await messenger.call { client, token throws(RoostError) in
             try await client.deleteForMe(seq, in: message.conversation, token: token)
         }
-        // No later copy shows the message again.
+        // With the highest possible revision, no copy that arrives later can show the message again.
         let hidden = MessageRecord(hiddenAt: MessagePlace(message.conversation, seq), revision: Message.seqs.upperBound)
         messenger.change { $0.receive(copy: hidden) }
     }

@@ -2,12 +2,12 @@ internal import Foundation
 public import RoostModel
 internal import RoostProtocol
 
-/// Conversations, and all about them that a session does not tell.
+/// Opens conversations, and fetches over HTTP whatever the WebSocket session does not deliver about them.
 extension Messenger {
-    /// Shows what is stored of a conversation, and loads the rest in the background. All who open it get the same
-    /// chat, which is kept up to date until each of them has called `close`.
-    /// - Throws: only if the device does not know the conversation, and no node tells it, if it is deleted, or if the
-    ///   user signs out meanwhile.
+    /// Shows what is stored of a conversation, and loads the rest in the background. All who open the conversation get
+    /// the same chat, which is kept up to date until each of them has called `close`.
+    /// - Throws: only if the conversation is neither on the device nor available from a node, if it is deleted, or if
+    ///   the user signs out meanwhile.
     public func open(_ id: ConversationID) async throws(RoostError) -> LiveChat {
         if state.conversations[id] == nil { try await fetch(id) }
         if let chat = chats[id] {
@@ -28,7 +28,8 @@ extension Messenger {
         return chat
     }
 
-    /// Opens the direct conversation with a user, by username or id. It is made if need be.
+    /// Opens the direct conversation with a user, who is given by username or id. The conversation is created if
+    /// necessary.
     public func open(with user: String) async throws(RoostError) -> LiveChat {
         let known = UserID(user) ?? state.people.values.first { $0.username == user }?.id
         if let id = known.map({ ConversationID(direct: state.me, $0) }), state.conversations[id] != nil {
@@ -45,17 +46,20 @@ extension Messenger {
         return try await open(made.id)
     }
 
-    /// As `LiveChat.markRead`, for a conversation that need not be open.
+    /// Marks the messages up to `seq` as read, or all messages if it is nil. This works like `LiveChat.markRead`, but
+    /// the conversation need not be open.
     public func markRead(_ id: ConversationID, upTo seq: UInt64? = nil, includingThreads: Bool = false) async {
         if let mark = change({ $0.see(id, upTo: seq) }) { await link.session?.markRead(id, upTo: mark, in: state.line) }
         guard let known = state.conversations[id] else { return }
-        // Replies that are shown among the messages may be unread although the main line's mark has passed them.
+        // If the app shows threads' replies among the other messages, such replies may be unread although the
+        // conversation's read mark has passed them. Threads have marks of their own.
         guard includingThreads || !state.hasThreads && known.threadUnread ?? 0 > 0 else { return }
         let all = WaitingMark(root: nil, seq: min(seq ?? known.lastSeq, includingThreads ? .max : known.shownReadSeq))
         if let read = change({ $0.keep(all, in: id) }) { await link.session?.write(read) }
     }
 
-    /// Their direct messages do not arrive any more, and they cannot add the user to groups.
+    /// Blocks or unblocks a user. A blocked user's direct messages do not arrive any more, and they cannot add this
+    /// user to groups.
     public func block(_ user: UserID, _ isBlocked: Bool = true) async throws(RoostError) {
         try await call { client, token throws(RoostError) in
             try await isBlocked ? client.block(user, token: token) : client.unblock(user, token: token)
@@ -65,19 +69,20 @@ extension Messenger {
 
     func loadBlocked() async throws(RoostError) {
         link.blocksAsked += 1
-        let number: Int = link.blocksAsked
+        let number = link.blocksAsked
         let users: [PersonRecord] = try await get("blocks")
         guard number > link.blocksAnswered else { return }
         link.blocksAnswered = number
         change { $0.receive(blocked: Set(users.map(\.id))) }
     }
 
-    /// Calls a node. The answer is dropped if it is of no use any more.
+    /// Makes an HTTP request with the user's token. The response is dropped if the user or the cluster has changed
+    /// meanwhile, or if the task was cancelled.
     func call<Value>(_ body: (RoostClient, String) async throws(RoostError) -> Value) async throws(RoostError) -> Value
     {
         let before = (account.user, account.cluster)
         let value: Value
-        let used: String = try await token()
+        let used = try await token()
         do { value = try await body(client, used) } catch {
             guard before.0 == account.user else { throw error }
             if let end = error.accountEnd {
@@ -101,11 +106,13 @@ extension Messenger {
         var told: ConversationRecord
         do { told = try await get("conversations/\(id)") } catch {
             guard error.status == 403 else { throw error }
-            // Of a group that the user has left, nodes tell the messages, but not the name.
+            // For a group that the user has left, nodes return the messages, but not the name.
             told = try await get("conversations/\(id)/me")
             if state.conversations[id] == nil, !told.isDeleted {
                 let last: [MessageRecord] = try await get("conversations/\(id)/messages", [("size", "1")])
-                (told.type, told.name, told.lastMessage) = ("group", "Former group", last.first)
+                told.type = "group"
+                told.name = "Former group"
+                told.lastMessage = last.first
                 told.lastSeq = last.first?.seq ?? 0
                 told.unread = 0
             }
@@ -113,12 +120,12 @@ extension Messenger {
         change { $0.receive(told) }
     }
 
-    /// Oldest first.
+    /// Fetches a page of a conversation's history, with the oldest message first.
     func history(of id: ConversationID, _ query: [(String, String?)], in line: MessageLine = .all, size: Int = 50)
         async throws(RoostError) -> [MessageRecord]
     {
         let events = state.hasEvents && line.root == nil && !query.contains { $0.0 == "seqs" }
-        let reloads: Int? = state.reloads[id]
+        let reloads = state.reloads[id]
         let page: [MessageRecord.Entry] = try await call { client, token throws(RoostError) in
             try await client.page(of: id, query + line.query, size, events: events, token)
         }
@@ -136,11 +143,12 @@ extension Messenger {
 
     // MARK: What a change implies
 
+    /// Starts the background jobs that a change of the state calls for.
     func follow(_ effects: ChatState.Effects) {
         link.toFetch.formUnion(effects.toFetch)
         link.toFetch.formUnion(effects.memberNews.filter(fetchesMembers))
         guard status == .online else { return }
-        let threadNews: Set<ConversationID> = effects.threadNews.union(effects.toReload)
+        let threadNews = effects.threadNews.union(effects.toReload)
         if !threadNews.isEmpty { askAboutThreads(in: threadNews) }
         for id in link.toFetch { start(.fetch(id)) { try await $0.fetchWhileWanted(id) } }
         for id in effects.toReload.subtracting(effects.spared) { refillStore(of: id) }
@@ -159,14 +167,18 @@ extension Messenger {
             }
         }
         let senders = effects.changed.compactMap { state.conversations[$0]?.lastMessage?.sender }
-        if !link.unwatchable.isDisjoint(with: senders) { (link.watched, link.unwatchable) = ([], []) }
+        if !link.unwatchable.isDisjoint(with: senders) {
+            link.watched = []
+            link.unwatchable = []
+        }
         start(.watch, after: .milliseconds(200)) { await $0.watch() }
     }
 
-    /// Nodes do not send the members again to a lean session, or in a large conversation.
+    /// Whether the device must fetch a conversation's members itself. Nodes do not send them again in a large
+    /// conversation, nor to a lean session, which has asked for lists without members.
     private func fetchesMembers(of id: ConversationID) -> Bool {
-        // After a restore, an open chat has no conversation until the list has come.
-        let known: ConversationRecord? = state.conversations[id]
+        // After the cluster was restored, an open chat has no record until the list of conversations is loaded again.
+        let known = state.conversations[id]
         guard chats[id] != nil, known?.hasLeft != true else { return false }
         return isLean || known?.memberCount ?? 0 > 1_024
     }
@@ -180,12 +192,13 @@ extension Messenger {
                 guard status == .online else { return }
             }
             guard link.toFetch.contains(id) else { return }
-            // The answer has failed, or has come too late.
+            // The request has failed, or the conversation has changed again while the request was under way.
             pause = min(2 * pause, 4_000)
             try await Task.sleep(for: .milliseconds(Int.random(in: 0...pause)))
         }
     }
 
+    /// The users on display whose profiles are unknown or may be out of date, and have not been looked up yet.
     private var strangers: [UserID] {
         let open = chats.keys.flatMap { id in
             let members = state.conversations[id]?.members ?? []
@@ -194,7 +207,8 @@ extension Messenger {
         }
         let listed: [UserID] = threadLists.flatMap(\.records).flatMap { $0.root?.people ?? $0.replies?.users ?? [] }
         var all = Set(open + listed + state.conversations.values.compactMap(\.lastMessage?.sender) + [state.me])
-        // The ticks in the list skip disabled members, who may have been enabled while this device was away.
+        // The delivery status of the user's last message ignores disabled members. Such a member may have been enabled
+        // while this device was away, so their profile is checked too.
         for known in state.conversations.values where known.lastMessage?.sender == state.me {
             for member in known.members ?? [] where state.people[member.id]?.disabled == true { all.insert(member.id) }
         }
@@ -202,7 +216,8 @@ extension Messenger {
             .filter { $0 != .everybody && !link.lookedUp.contains($0) }.sorted()
     }
 
-    /// The users may change while the session takes the list, and no second job starts beside this one.
+    /// Subscribes to the presence of `usersToWatch`. This loops because the users may change while the session takes
+    /// the list, and no second job starts while this one runs.
     private func watch() async {
         while !Task.isCancelled, case let users = usersToWatch, users != link.watched {
             link.watched = users

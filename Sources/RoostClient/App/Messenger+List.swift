@@ -1,7 +1,8 @@
 internal import RoostModel
 internal import RoostProtocol
 
-/// Loads the list of conversations: only its changes if a node can tell them, and otherwise page by page.
+/// Loads the list of conversations. Only the changes are loaded if the node can provide them, and otherwise the whole
+/// list, page by page.
 extension Messenger {
     private struct Page: Decodable {
         var conversations: [ConversationRecord]
@@ -17,11 +18,12 @@ extension Messenger {
             case conversations, people, removed, state, reset, incomplete, notify, cursor = "next_cursor"
         }
 
-        /// Tells of a first page. Nodes before version 1.2 ignore `since`, and give no state.
+        /// Whether this first page has only changes, and does not begin the whole list. Nodes before version 1.2 ignore
+        /// `since`, and return no `state`.
         func hasOnlyChanges(since: String?) -> Bool { since != nil && state != nil && reset != true }
     }
 
-    /// What the pages after a welcome have told.
+    /// What the pages of one refresh of the list have said.
     private struct Listed {
         var state: String?
         var cursor: String?
@@ -29,7 +31,8 @@ extension Messenger {
         var removed: [ConversationID] = []
     }
 
-    /// After each welcome: so many pages of the list at most, and so many conversations that a whole list lacks.
+    /// A refresh loads at most `maxPages` pages, and fetches at most `maxUnlisted` known conversations that the whole
+    /// list lacks.
     private static let maxPages: Int = 20
     private static let maxUnlisted: Int = 100
 
@@ -37,7 +40,7 @@ extension Messenger {
         if hasMoreConversations { _ = try await loadPage(link.cursor, isFurther: true) }
     }
 
-    /// After each welcome, until it has worked.
+    /// Refreshes the list and what belongs to it, and retries until that succeeds. This runs after each new connection.
     func refresh() async throws {
         await link.session?.focus(on: chats.keys.min())
         while status == .online {
@@ -52,7 +55,7 @@ extension Messenger {
     private func refreshOnce() async throws(RoostError) {
         // The token is renewed once a day, so that a user who returns now and then stays signed in.
         if let issued = account.tokenAt, time > issued + 86_400 { _ = try? await nextToken() }
-        let marks: [ClientRead] = await repeatThreadMarks()
+        let marks = await repeatThreadMarks()
         askAboutThreads(in: Set(chats.keys))
         change { $0.effects.memberNews.formUnion($0.timelines.keys) }
         let levelsAsked = link.levelsAsked
@@ -60,7 +63,7 @@ extension Messenger {
         change { $0.forget(marks) }
         link.hasListed = true
         try await loadBlocked()
-        // The list lacks the level while the user's partition has no leader.
+        // The list lacks the account's notification level while the user's partition on the server has no leader.
         if link.levelsAnswered <= levelsAsked { try await loadNotifyLevel() }
         let members: [PersonRecord] = state.conversations.values.filter { !$0.hasLeft && (!isLean || $0.name == nil) }
             .flatMap { $0.members ?? [] }
@@ -68,15 +71,16 @@ extension Messenger {
         change { $0.effects.changed.formUnion($0.conversations.keys) }
     }
 
-    /// The new state is stored last, so that nothing is lost if the session ends before.
+    /// Brings the stored list up to date. The list's new `state`, from which the next refresh asks for changes, is
+    /// stored last, so that nothing is lost if the session ends early.
     func refreshList() async throws(RoostError) {
-        let since: String? = account.list?.state
+        let since = account.list?.state
         var listed: Listed
         do { listed = try await loadPages(since: since) } catch {
             guard since != nil, error.status == 400 else { throw error }
             listed = try await loadPages(since: nil)
         }
-        // The list has told which of the user's marks the nodes have.
+        // The list has shown which of the user's read marks the nodes have. The remaining marks are sent again.
         for known in state.conversations.values where !known.hasLeft {
             if let mark = known.ownMark { await link.session?.markRead(known.id, upTo: mark.seq, in: state.line) }
         }
@@ -88,12 +92,13 @@ extension Messenger {
         reach(listed.cursor)
     }
 
-    /// Loads all changes, or as much of the whole list as this device knows.
+    /// Loads all changes since `since`, or else as much of the whole list as covers the conversations that this device
+    /// knows.
     private func loadPages(since: String?) async throws(RoostError) -> Listed {
         let isFirst = account.list == nil && link.cursor == nil
         var listed = Listed()
-        var unseen: Set<ConversationID> = Set(state.conversations.keys)
-        var page: Page = try await loadPage(nil, since: since, isFurther: isFirst)
+        var unseen = Set(state.conversations.keys)
+        var page = try await loadPage(nil, since: since, isFurther: isFirst)
         let isWhole = !page.hasOnlyChanges(since: since)
         func hasLeft(_ id: ConversationID) -> Bool { state.conversations[id]?.hasLeft == true }
         listed.state = page.state
@@ -106,7 +111,7 @@ extension Messenger {
         }
         listed.cursor = isWhole ? page.cursor : link.cursor
         guard isWhole else { return listed }
-        let missing: [ConversationID] = unseen.filter { state.conversations[$0]?.isDeleted != true }.sorted()
+        let missing = unseen.filter { state.conversations[$0]?.isDeleted != true }.sorted()
         listed.removed = Array((missing.filter { !hasLeft($0) } + missing.filter(hasLeft)).prefix(Self.maxUnlisted))
         return listed
     }
@@ -125,25 +130,28 @@ extension Messenger {
         return page
     }
 
-    /// The first page of the whole list has all pinned conversations too, because they are shown first.
+    /// Fetches one page. All pinned conversations are added to the first page of the whole list, because apps show them
+    /// first.
     private func page(after cursor: String?, since: String?) async throws(RoostError) -> Page {
         let form: [(String, String?)] = [("limit", "50"), ("lean", isLean ? "true" : nil)]
         var page: Page = try await get("conversations", form + [("cursor", cursor), ("since", since)])
         var next: String? = cursor == nil && !page.hasOnlyChanges(since: since) ? page.cursor : nil
         for _ in 0..<Self.maxPages where next != nil {
             let more: Page = try await get("conversations", form + [("cursor", next), ("pinned", "true")])
-            // Nodes before version 1.2 list all of them.
+            // Nodes before version 1.2 ignore `pinned`, and list all conversations.
             guard more.conversations.allSatisfy({ $0.pinned == true }) else { break }
             page.conversations += more.conversations
             page.people = (page.people ?? []) + (more.people ?? [])
-            (page.incomplete, next) = (page.incomplete ?? more.incomplete, more.cursor)
+            page.incomplete = page.incomplete ?? more.incomplete
+            next = more.cursor
         }
         return page
     }
 
-    /// Notes where the list goes on.
+    /// Stores the cursor of the list's next page. Nil means that the whole list is loaded.
     private func reach(_ cursor: String?) {
-        (link.cursor, hasMoreConversations) = (cursor, cursor != nil)
+        link.cursor = cursor
+        hasMoreConversations = cursor != nil
         account.list?.cursor = cursor
         save([.account(account)])
     }

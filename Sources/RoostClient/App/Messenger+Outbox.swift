@@ -3,27 +3,29 @@ internal import NIOCore
 internal import RoostModel
 internal import RoostProtocol
 
-/// What waits for the store.
+/// The writes that wait for the device's store, and the tasks that wait for those writes.
 struct Saver {
     var writes: [StoreWrite] = []
-    /// Operations that must not be sent yet.
+    /// The operations that are not stored yet, and so must not be sent yet.
     var unsaved: Set<MessageID> = []
     var nextExpiry: Double?
     var waiting: [(evenIfItFails: Bool, continuation: CheckedContinuation<Void, Never>)] = []
 }
 
-/// What the user does is shown, stored and sent, in this order.
+/// Handles the user's operations, such as messages, edits and reactions. Each is shown, stored and sent, in this order.
 extension Messenger {
     private static let maxPending = 1_024
     private static let maxFileBytes = 256 << 20
 
-    /// - Parameter target: the message that it changes or answers, if that has no seq yet.
+    /// Checks an operation and queues it.
+    /// - Parameter target: the id of the message that the operation changes or replies to, if that message has no seq
+    ///   yet.
     func perform(_ given: OperationRecord, files: [OutgoingFile] = [], target: MessageID? = nil) throws(RoostError) {
-        var operation: OperationRecord = given
+        var operation = given
         guard account.user != nil else { throw RoostError(.unauthorized, "nobody is signed in") }
         let bytes = (state.pending.flatMap(\.uploads) + files).reduce(0) { $0 + $1.data.count }
-        // Taking messages back is how the user makes room.
-        let limit: Int = operation.op == "delete" && target != nil ? 2 * Self.maxPending : Self.maxPending
+        // Deleting unsent messages is how the user makes room, so those deletions have a higher limit.
+        let limit = operation.op == "delete" && target != nil ? 2 * Self.maxPending : Self.maxPending
         guard state.pending.count < limit, bytes <= Self.maxFileBytes else {
             throw RoostError(
                 .overloaded, "too much waits to be sent: wait for a connection, or discard some", retryable: true)
@@ -31,8 +33,8 @@ extension Messenger {
         guard files.count + (operation.attachments?.count ?? 0) <= Attachment.maxPerMessage,
             files.allSatisfy({ $0.duration?.isFinite != false })
         else { throw RoostError(.invalidField, "a message may have 10 files, and a duration must be a number") }
-        // Any seq will do to check a change that has none yet.
-        var checked: OperationRecord = operation
+        // A change whose message has no seq yet is checked with an arbitrary seq.
+        var checked = operation
         if !operation.isSend { checked.seq = operation.seq ?? 1 }
         _ = try Self.frame(of: checked)
         if operation.isSend { operation.readSeq = state.conversations[operation.conversation]?.lastSeq ?? 0 }
@@ -45,8 +47,8 @@ extension Messenger {
         }
     }
 
-    /// Follows every change of the state, before that is stored. It settles what waits for an unsent message, and
-    /// releases such messages while there is a connection.
+    /// Runs after every change of the state, before that change is stored. It resolves the operations that wait for an
+    /// unsent message, and releases unsent messages for sending while there is a connection.
     func dispatch() {
         state.settle()
         if status == .online { link.released.formUnion(state.release()) }
@@ -54,17 +56,18 @@ extension Messenger {
             link.uploading = nil
             jobs.removeValue(forKey: .upload)?.task.cancel()
         }
-        let wanted: [MessageID] = state.targetsToWithdraw.filter(link.submitted.contains)
+        let wanted = state.targetsToWithdraw.filter(link.submitted.contains)
         guard let session = link.session, !wanted.isEmpty else { return }
         start(.withdraw, replacing: true) { _ in
             for id in wanted { await session.withdraw(id) }
         }
     }
 
-    /// The same bytes each time, because nodes compare a repeated content with the first.
+    /// Encodes an operation as a frame. The bytes are the same each time, because nodes compare the content of a
+    /// repeated message with its first version.
     private static func frame(of operation: OperationRecord) throws(RoostError) -> ByteBuffer {
         var operation = operation
-        // A stored null is read as no content at all.
+        // A content of JSON `null` comes back from the store as nil.
         if operation.isSend, operation.content == nil { operation.content = .null }
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
@@ -88,7 +91,7 @@ extension Messenger {
         start(.save) { await $0.writeAll() }
     }
 
-    /// Waits until all is stored, or else until the store has failed.
+    /// Waits until all writes are stored. Unless `evenIfItFails` is set, it also returns when the store fails.
     func saved(evenIfItFails: Bool = false) async {
         await withCheckedContinuation { continuation in
             // The task may be suspended on its way here, and the store may finish meanwhile.
@@ -120,14 +123,14 @@ extension Messenger {
 
     // MARK: Sending
 
-    /// What the session may get next.
+    /// The operation that may be handed to the session next.
     var nextToSubmit: OperationRecord? {
-        let first: PendingRecord? = state.writable.first { !link.submitted.contains($0.operation.id) }
+        let first = state.writable.first { !link.submitted.contains($0.operation.id) }
         return first.flatMap { $0.isUnsent == true || saver.unsaved.contains($0.operation.id) ? nil : $0.operation }
     }
 
     private var nextToUpload: PendingRecord? {
-        let first: PendingRecord? = state.pending.first { $0.refusal == nil && !$0.uploads.isEmpty }
+        let first = state.pending.first { $0.refusal == nil && !$0.uploads.isEmpty }
         return first.flatMap { saver.unsaved.contains($0.operation.id) ? nil : $0 }
     }
 
@@ -139,7 +142,7 @@ extension Messenger {
             while !Task.isCancelled, let operation = messenger.nextToSubmit {
                 messenger.link.submitted.insert(operation.id)
                 let isUnsent = messenger.link.released.remove(operation.id) != nil
-                let madeAt: Double? = messenger.state.pendingRecord(operation.id)?.madeAt
+                let madeAt = messenger.state.pendingRecord(operation.id)?.madeAt
                 let chosenAt = madeAt.flatMap { Int64(exactly: ($0 * 1e6).rounded()) }
                 let cluster = messenger.account.cluster
                 do throws(RoostError) {
@@ -157,7 +160,7 @@ extension Messenger {
         }
     }
 
-    /// One file at a time. Messages without files do not wait for it.
+    /// Uploads the waiting files, one at a time. Messages without files do not wait for the uploads.
     private func uploadAll() async throws {
         var backoff = Backoff(min: 1_000, max: 30_000)
         var random: any RandomNumberGenerator & Sendable = SystemRandomNumberGenerator()
@@ -166,7 +169,7 @@ extension Messenger {
             link.uploading = id
             do {
                 let attachment = try await upload(file, of: record.operation)
-                // It may have been discarded meanwhile.
+                // The user may have discarded the message during the upload.
                 guard var rest = state.pending.first(where: { $0.operation.id == id }) else { continue }
                 rest.uploads = Array(rest.uploads.dropFirst())
                 rest.operation.attachments = (rest.operation.attachments ?? []) + [attachment]

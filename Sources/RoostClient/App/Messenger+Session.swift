@@ -3,32 +3,35 @@ internal import NIOCore
 internal import RoostModel
 internal import RoostProtocol
 
-/// What lasts as long as a session.
+/// The part of a messenger's state that lasts only as long as its session.
 struct Link {
     var session: RoostSession?
-    /// Handed to the session.
+    /// The operations that were handed to the session, and have no result yet.
     var submitted: Set<MessageID> = []
     /// These messages are no longer stored as unsent, but the session does not have them yet.
     var released: Set<MessageID> = []
     /// The message whose file is being uploaded.
     var uploading: MessageID?
     var watched: [UserID] = []
-    /// Users whose presence may be seen once they have written.
+    /// The users whose presence a node has refused to show. It may become visible once they have written a message.
     var unwatchable: Set<UserID> = []
     var lookedUp: Set<UserID> = []
-    /// The list does not keep these users' names up to date, so they are looked up when they are shown.
+    /// The list of conversations does not keep these users' names up to date, so they are looked up when they are
+    /// shown.
     var doubtedPeople: Set<UserID> = []
     var toFetch: Set<ConversationID> = []
-    /// The conversations whose open threads are to be asked about. Unless it is nil, the lists of threads are too.
+    /// The conversations whose open threads must be fetched again. Unless this is nil, the lists of threads must be
+    /// fetched again too.
     var threadNews: Set<ConversationID>?
-    /// How often there was such news.
+    /// Counts how often threads were reported as possibly changed.
     var threadNewsCount: Int = 0
     var cursor: String?
     var hasListed = false
-    /// These count the calls for the list of blocked users, so that an older answer does not replace a newer one.
+    /// `blocksAsked` numbers the requests for the list of blocked users, and `blocksAnswered` is the number of the
+    /// newest one with a response. So an older response does not replace a newer one.
     var blocksAsked: Int = 0
     var blocksAnswered: Int = 0
-    /// These do the same for the account's notification level.
+    /// `levelsAsked` and `levelsAnswered` order the responses with the account's notification level in the same way.
     var levelsAsked: Int = 0
     var levelsAnswered: Int = 0
 }
@@ -36,7 +39,7 @@ struct Link {
 extension Messenger {
     // MARK: Signing in
 
-    /// Signs in and resumes. What is stored of another user is removed.
+    /// Signs in and connects. Any stored data of another user is removed.
     /// - Throws: `codeRequired` if the account has a second factor, and `totpRequired` if it has to add one first.
     public func logIn(username: String, password: String) async throws(RoostError) {
         let credentials = Credentials(username: username, password: password)
@@ -58,7 +61,7 @@ extension Messenger {
         await resume()
     }
 
-    /// Ends the token if a node can be reached, and empties the store in any case.
+    /// Signs out. The token is revoked if a node can be reached, and the device's store is emptied in any case.
     public func logOut(everywhere: Bool = false) async {
         await suspend()
         let token = tokens.current
@@ -69,7 +72,7 @@ extension Messenger {
         if let token { try? await client.logout(everywhere: everywhere, token: token.token) }
     }
 
-    /// For the calls of `client`.
+    /// Returns the user's token, for requests that the app makes through `client`.
     public func token() async throws(RoostError) -> String {
         if let token = tokens.current, !tokens.isDoubted { return token.token }
         return try await nextToken().token
@@ -105,7 +108,7 @@ extension Messenger {
         save([.account(account)])
     }
 
-    /// Removes everything of an account that is disabled or deleted.
+    /// Signs out and removes all data of an account that is disabled or deleted.
     func erase(after end: AccountEnd) {
         disconnect(.signedOut)
         tokens.current = nil
@@ -115,8 +118,8 @@ extension Messenger {
 
     // MARK: Foreground and background
 
-    /// Connects, at once also if it is waiting to try again. Call it when the app comes to the foreground, and when the
-    /// network changes.
+    /// Connects at once, even if the messenger is waiting to try again. Call this when the app comes to the foreground,
+    /// and when the network changes.
     public func resume() async {
         expire()
         if let session = link.session { return await session.hurry() }
@@ -125,8 +128,9 @@ extension Messenger {
         start(.session) { await $0.run() }
     }
 
-    /// Closes the connection, so that the user counts as offline, and returns when all is stored. Call it when
-    /// the app goes to the background. What is unanswered is sent after `resume`, or after the next start.
+    /// Closes the connection, so that the user counts as offline, and returns when everything is stored. Call this when
+    /// the app goes to the background. Operations without a result are sent after `resume`, or after the app's next
+    /// start.
     public func suspend() async {
         let session = link.session
         if jobs[.session] != nil { disconnect(.suspended) }
@@ -155,7 +159,7 @@ extension Messenger {
 
     private func become(_ status: Status) {
         self.status = status
-        // Any change releases the messages that have waited for a connection.
+        // Even an empty change of the state releases the messages that have waited for a connection.
         change { _ in }
     }
 
@@ -166,13 +170,14 @@ extension Messenger {
         do throws(RoostError) {
             guard let token = try await firstToken() else { return }
             var options = SessionOptions()
-            // Nothing fails for lack of a network.
+            // The timeout is practically infinite, so that no message fails for lack of a network.
             options.sendTimeout = 100 * 365 * 86_400_000
             options.maxInFlight = 64
             options.knownCluster = account.cluster
             options.hasJournal = true
-            (options.isLean, options.backlog) = (isLean, backlog)
-            // A messenger is connected only while its app is in the foreground.
+            options.isLean = isLean
+            options.backlog = backlog
+            // Frequent pings are acceptable, because a messenger is connected only while its app is in the foreground.
             options.pingInterval = 5_000
             options.learnsNodes = true
             let identity = Identity(token: token) { [weak self] _ throws(RoostError) in
@@ -188,7 +193,7 @@ extension Messenger {
             while !Task.isCancelled, let batch = try await opened.nextBatch(), !Task.isCancelled {
                 take(batch)
                 await fetchOutdatedMessages()
-                // Asking for the next batch acknowledges this one.
+                // Asking for the next batch acknowledges this one, so this batch must be stored first.
                 await saved(evenIfItFails: true)
             }
         } catch {
@@ -204,14 +209,14 @@ extension Messenger {
         await session?.close()
     }
 
-    /// Nil if it was suspended meanwhile.
+    /// Returns the token with which the session begins, or nil if the messenger was suspended meanwhile.
     private func firstToken() async throws(RoostError) -> AccessToken? {
         guard tokens.getToken != nil else { return tokens.current }
         while !Task.isCancelled {
             do {
                 let given = try await tokens.ask()
                 if Task.isCancelled { break }
-                // The former user's chats must go even if no node can be reached.
+                // The former user's chats must be removed even if no node can be reached.
                 if TokenSubject(of: given)?.isAnotherUser(than: account.subject) == true { reset(for: nil) }
                 let token = try await confirm(given)
                 if Task.isCancelled { break }
@@ -232,7 +237,7 @@ extension Messenger {
     private var startPoint: SessionStart {
         if let since = account.since { return .at(since) }
         guard account.cluster != nil else { return .now }
-        // Nodes of 1.0 tell no time.
+        // Nodes of version 1.0 do not send their time, so the device continues a minute before its newest message.
         return .at(max(0, (state.conversations.values.compactMap(\.lastMessage?.sentAt).max() ?? 0) - 60))
     }
 
@@ -278,14 +283,16 @@ extension Messenger {
             become(.online)
             link.watched = []
             link.lookedUp = []
-            // After a lost connection, others have lost theirs too.
+            // When this device loses its connection, others have probably lost theirs too. A random delay spreads their
+            // requests.
             let delay: Duration? = link.hasListed ? .milliseconds(.random(in: 0...2_000)) : nil
             start(.refresh, after: delay, replacing: true) { try await $0.refresh() }
-        // The user's own profile also comes when they block or unblock somebody, or change their level.
+        // Nodes also send the user's own profile when the user blocks or unblocks somebody, or changes the notification
+        // level.
         case .signal(.user(let frame)) where frame.user == state.me:
             start(.notify, replacing: true) { try await $0.insist($0.loadNotifyLevel) }
             start(.blocks, replacing: true) { try await $0.insist($0.loadBlocked) }
-        // Nodes before version 1.2 send only the direct conversation again.
+        // After a block, nodes before version 1.2 send only the direct conversation again.
         case .conversation(let told) where told.type == "direct" && state.offersState != true:
             start(.blocks, replacing: true) { try await $0.insist($0.loadBlocked) }
         case .presenceRefused(let users): link.unwatchable = Set(users)
@@ -302,44 +309,46 @@ extension Messenger {
 }
 
 extension ChatState {
-    /// Without a connection, neither is known.
+    /// Forgets who is online and who is typing, because neither is known without a connection.
     mutating func forgetPresenceAndTyping() {
         presence = [:]
         typing = [:]
         effects.changed.formUnion(conversations.keys)
     }
 
-    /// Returns why something was undone.
+    /// Applies an item of the session's journal. If the item refuses a change such as an edit, which is then undone,
+    /// this returns the error.
     mutating func take(_ item: SessionJournal.Item) -> RoostError? {
         switch item {
-        // What can't be read belongs to a newer protocol.
+        // A frame that can't be read belongs to a newer protocol, and is ignored.
         case .frame(let text): try? receive(frame: text)
         case .features(let names): offersState = names.contains("state")
-        // The same batch may go on with what the next connection has told, and a node tells that only once.
+        // Presence is forgotten here and not after the batch, because the same batch may go on with presence from the
+        // next connection, which a node sends only once.
         case .notice(.disconnected): forgetPresenceAndTyping()
         case .notice, .accountEnded: break
         case .subscribed(let users, let refused):
             refusedUsers = Set(refused)
-            let watched: Set<UserID> = Set(users ?? Array(presence.keys)).subtracting(refused)
+            let watched = Set(users ?? Array(presence.keys)).subtracting(refused)
             let current = presence.filter { watched.contains($0.key) }
             if current.count != presence.count { effects.changed.formUnion(conversations.keys) }
             presence = current
-        // This frame only ends a presence that the user may no longer see, so that is unknown now.
+        // Such a frame only ends a presence that the user may no longer see, so the presence stays unknown.
         case .presence(let news) where news.status != .online && refusedUsers.contains(news.user): break
         case .presence(let news):
             presence[news.user] = news
-            // Messages and events also show people who are members no longer.
+            // Messages and events also show people who are no longer members.
             let showing = conversations.values.filter { known in
                 timelines[known.id] != nil || known.lastMessage?.sender == news.user
                     || known.members?.contains { $0.id == news.user } == true
             }
             effects.changed.formUnion(showing.map(\.id))
-        case .answer(let id, let frame, .success(let answer)):
+        case .answer(let id, let frame, .success(let acceptance)):
             let operation = pending.first { $0.operation.id == id }?.operation
             guard let operation = operation ?? frame.flatMap({ try? APICoding.value(OperationRecord.self, of: $0) })
             else { break }
-            let expiresAt: Double? = answer.expiresAt.map { Double($0) / 1e6 }
-            accepted(operation, seq: answer.seq, sentAt: Double(answer.sentAt) / 1e6, expiresAt: expiresAt)
+            let expiresAt = acceptance.expiresAt.map { Double($0) / 1e6 }
+            accepted(operation, seq: acceptance.seq, sentAt: Double(acceptance.sentAt) / 1e6, expiresAt: expiresAt)
         case .answer(let id, _, .failure(Outbox.withdrawn)): withdrawn(id)
         case .answer(let id, _, .failure(let error)):
             let isUndone = pending.contains { $0.operation.id == id && !$0.operation.isSend }

@@ -2,8 +2,8 @@ public import Foundation
 public import Observation
 public import RoostModel
 
-/// One user's conversations on one device, for an app's views to observe. It shows what is stored at once, keeps that
-/// up to date while it is resumed, and keeps what the user does until it can be sent.
+/// One user's conversations on one device, for an app's views to observe. The messenger shows what is stored at once,
+/// keeps that up to date while it is resumed, and keeps what the user does until that can be sent.
 @MainActor @Observable
 public final class Messenger {
     public enum Status: Equatable, Sendable {
@@ -12,35 +12,36 @@ public final class Messenger {
         /// There is no valid token. What is stored stays until somebody else signs in, unless a node has said that the
         /// account is disabled or deleted. Then everything is removed, and `me` is nil.
         case signedOut
-        /// Another session of this device has taken over. `resume` takes it back.
+        /// Another session of this device has taken over. `resume` connects again and replaces that session.
         case replaced
     }
 
-    /// For calls that need nothing of the device's state, with `token()`.
+    /// The HTTP client, for requests that do not involve the device's state. Get their token from `token()`.
     public let client: RoostClient
     public internal(set) var status = Status.signedOut
-    /// It is online, but at a node that reaches no majority of its cluster, so messages may wait.
+    /// Whether the messenger is online at a node that reaches no majority of its cluster, so that messages may wait.
     public internal(set) var isLimited: Bool = false
     public internal(set) var me: ChatUser?
     /// The account's notification level, which applies to conversations without their own.
     public internal(set) var notify: NotifyLevel = .all
-    /// Pinned ones first, then by their latest activity.
+    /// The user's conversations. Pinned ones come first, and the order is otherwise by latest activity.
     public internal(set) var conversations: [ChatSummary] = []
     public internal(set) var hasMoreConversations = true
-    /// Operations without an answer.
+    /// The number of messages, edits and other operations that no node has accepted or refused yet.
     public internal(set) var pending = 0
-    /// Set for as long as the store fails. Nothing is sent meanwhile, so show it.
+    /// The error of the device's store, for as long as writing to it fails. Nothing is sent meanwhile, so show this
+    /// error to the user.
     public internal(set) var storageError: RoostError?
     /// Why an edit, a reaction or the like was last undone, or the session was ended.
     public var lastError: RoostError?
     /// Why the last attempt to connect failed, such as an untrusted certificate. It is nil while online.
     public internal(set) var offlineReason: String?
 
-    /// The unread messages of the main lines, without muted and archived conversations.
+    /// The number of unread messages outside threads, not counting muted and archived conversations.
     public var unread: Int { conversations.reduce(0) { $0 + ($1.isMuted || $1.isArchived ? 0 : $1.unread) } }
-    /// For a badge: the sum of each `badge`, without muted and archived conversations.
+    /// The number for the app's badge: the sum of the conversations' `badge`, without muted and archived conversations.
     public var totalUnread: Int { conversations.reduce(0) { $0 + ($1.isMuted || $1.isArchived ? 0 : $1.badge) } }
-    /// The cluster's time. The device's clock may be wrong.
+    /// The current time by the cluster's clock. Use it instead of the device's clock, which may be wrong.
     public var now: Date { Date(timeIntervalSince1970: time) }
     public var device: DeviceID { DeviceID(validated: account.device) }
 
@@ -55,24 +56,26 @@ public final class Messenger {
     @ObservationIgnored var jobs: [Job: (number: Int, task: Task<Void, Never>)] = [:]
     @ObservationIgnored private var jobCount = 0
     @ObservationIgnored private var summaries: [ConversationID: ChatSummary] = [:]
-    /// The cluster's time at an instant of the clock that nobody sets.
+    /// The cluster's time in UNIX seconds at an instant of the monotonic clock, from which the current time is counted
+    /// on.
     @ObservationIgnored var anchor: (time: Double, at: ContinuousClock.Instant)?
 
-    /// Whether a group's members are loaded only when its chat is opened, which makes lists much smaller. Set it before
-    /// `logIn` or `resume`.
+    /// Whether a group's members are loaded only when its chat is opened, which makes lists much smaller. Set this
+    /// before `logIn` or `resume`.
     @ObservationIgnored public var isLean: Bool = false
-    /// The most messages and changes that are replayed after connecting. Chats with more load their history when they are
-    /// opened. The counts are right either way. Set it before `logIn` or `resume`.
+    /// The most messages and changes that are replayed after connecting. Chats with more load their history when they
+    /// are opened. The unread counts are right either way. Set this before `logIn` or `resume`.
     @ObservationIgnored public var backlog: UInt32?
 
-    /// Opens the store, and shows what it has. Then call `logIn`, or `resume` if somebody is signed in.
+    /// Opens the device's store, and shows what it contains. Then call `logIn`, or `resume` if somebody is signed in.
     /// - Parameters:
-    ///   - path: of the SQLite file, which is made if need be. Nil keeps all in memory.
-    ///   - events: whether each chat's `timeline` has who joined or changed what.
+    ///   - path: the path of the SQLite file, which is created if necessary. Nil keeps everything in memory.
+    ///   - events: whether each chat's `timeline` includes events, such as who joined or changed a setting.
     ///   - threads: whether replies are left out of a chat's `messages`, because the app shows them in threads.
-    ///   - getToken: for a sign-in of your own, in place of `logIn`. It gives a token, or nil if nobody is signed in.
-    ///     Its tokens are not stored. Each `resume` asks it again, and a call that takes over 30 s counts as failed.
-    /// - Throws: `storage` if the file can't be used. It is never replaced by an empty one.
+    ///   - getToken: a function for apps with their own sign-in, in place of `logIn`. It returns a token, or nil if
+    ///     nobody is signed in. Its tokens are not stored. Each `resume` calls it again, and a call that takes over 30
+    ///     s counts as failed.
+    /// - Throws: `storage` if the file can't be used. The file is never replaced by an empty one.
     public init(
         servers: [String], store path: String?, tls: ClientTLS? = nil, events: Bool = false, threads: Bool = false,
         getToken: (@Sendable () async throws -> String?)? = nil
@@ -89,13 +92,17 @@ public final class Messenger {
         tokens = TokenSource(client: client, stored: contents.account, getToken: getToken)
         state = ChatState(
             me: contents.account.user ?? .everybody, stored: contents, hasEvents: events, hasThreads: threads)
-        if let list = account.list { (link.cursor, hasMoreConversations) = (list.cursor, list.cursor != nil) }
-        // The list's changes would not correct what an earlier version has worked out by itself.
+        if let list = account.list {
+            link.cursor = list.cursor
+            hasMoreConversations = list.cursor != nil
+        }
+        // Conversations without a revision have values that an earlier version of this library worked out by itself.
+        // Loading only the list's changes would not correct those, so the whole list is loaded.
         if contents.conversations.contains(where: { $0.revision == nil }) { account.list = nil }
-        // Nor would they bring the fields that version 1.3 has not stored.
+        // A store of version 1.3 lacks some fields, which the list's changes would not bring either.
         if account.notify == nil { account.list = nil }
         if account.token != nil || getToken != nil { status = .suspended }
-        // With this write, the store erases what has expired.
+        // Any write makes the store erase the messages that have expired.
         state.effects.writes.append(.account(account))
         expire()
     }
@@ -112,7 +119,7 @@ public final class Messenger {
 
     // MARK: Showing
 
-    /// Every change of the state goes through here.
+    /// Changes the state, and then stores, shows and acts on the effects. Every change of the state goes through here.
     @discardableResult
     func change<Value>(_ body: (inout ChatState) -> Value) -> Value {
         state.now = time
@@ -161,7 +168,7 @@ public final class Messenger {
         }
     }
 
-    /// Somebody else signs in, or nobody.
+    /// Forgets everything about the current user, because another user signs in, or nobody if `user` is nil.
     func reset(for user: UserID?) {
         for chat in chats.values {
             chat.show(ChatState(me: .everybody), summary: nil)
@@ -185,7 +192,7 @@ public final class Messenger {
         case save, session, send, withdraw, upload, progress, refresh, people, blocks, notify, expiry, watch, threads
         case fetch(ConversationID), load(ConversationID, root: UInt64?), typing(ConversationID), refill(ConversationID)
 
-        /// The others end with the session.
+        /// Whether the job works without a connection. All other jobs are cancelled when the session ends.
         var isLocal: Bool { self == .save || self == .expiry }
     }
 
@@ -201,7 +208,8 @@ public final class Messenger {
         }
     }
 
-    /// Runs one job of each name at a time.
+    /// Starts a background job, of which only one with each name runs at a time. If such a job is running, this does
+    /// nothing, or with `replacing` cancels it and starts anew.
     func start(
         _ job: Job, after delay: Duration? = nil, replacing: Bool = false,
         _ body: @escaping @MainActor (Messenger) async throws -> Void
@@ -213,7 +221,7 @@ public final class Messenger {
         let task = Task { [weak self] in
             if let delay { try? await Task.sleep(for: delay) }
             guard let self, !Task.isCancelled else { return }
-            // What fails is asked for again after the next welcome.
+            // Errors are ignored, because whatever failed is requested again after the next connection.
             try? await body(self)
             if jobs[job]?.number == number { jobs[job] = nil }
         }

@@ -1,8 +1,8 @@
-/// Counts who uses a chat or a thread, which all its openers share.
+/// Counts the users of a chat or a thread. All who open it share one object, which stays live until each has closed it.
 struct OpenCount {
-    /// The calls that have not returned it yet. No `close` can be meant for them.
+    /// The calls that are opening the object and have not returned yet. No `close` can be meant for them.
     private var opening = 0
-    /// The calls that have returned it, less the calls of `close`.
+    /// The calls that have returned the object, minus the calls of `close`.
     private var held = 0
 
     var isUnused: Bool { opening == 0 && held == 0 }
@@ -14,7 +14,7 @@ struct OpenCount {
         held += 1
     }
 
-    /// Counts an opener who does not have to wait.
+    /// Counts a call that returns the object at once, because it is open already.
     mutating func open() { held += 1 }
 
     mutating func close() { held = max(0, held - 1) }

@@ -2,13 +2,14 @@ internal import NIOCore
 internal import NIOPosix
 internal import RoostModel
 
-/// Has the token of a `Messenger`, and gets the next one.
+/// Holds the access token of a `Messenger`, and gets the next token.
 @MainActor
 final class TokenSource {
     private let client: RoostClient
     let getToken: (@Sendable () async throws -> String?)?
     var current: AccessToken?
-    /// Another user may have signed in to the app since `current` was asked for.
+    /// Whether `current` must be checked before use, because another user may have signed in to the app since it was
+    /// obtained.
     var isDoubted: Bool = false
     /// A call of `getToken` that has not returned after this time counts as failed.
     var timeout: TimeAmount = .seconds(30)
@@ -20,10 +21,10 @@ final class TokenSource {
         current = AccessToken(token: token, userID: user, expiresIn: 0)
     }
 
-    /// Returns the token that `getToken` gives, or without that function the current one.
-    /// - Throws: `unauthorized` if there is none, and a retryable error if there may be one later.
+    /// Returns the token from `getToken`, or the current token if the app has not provided that function.
+    /// - Throws: `unauthorized` if there is no token, and a retryable error if there may be one later.
     func ask() async throws(RoostError) -> String {
-        var given: String? = current?.token
+        var given = current?.token
         if let getToken {
             do { given = try await Self.call(getToken, within: timeout) } catch {
                 throw RoostError(.unreachable, "getToken has failed: \(error)", retryable: true)
@@ -33,13 +34,15 @@ final class TokenSource {
         return given
     }
 
-    /// Asks a node whose token it is, or without `getToken` for a new one in its place.
+    /// Asks a node which user the token belongs to. If there is no `getToken`, it exchanges the token for a new one
+    /// instead.
     func confirm(_ given: String) async throws(RoostError) -> AccessToken {
         guard getToken != nil else { return try await client.submit("POST", "/api/token", [:], given).decoded() }
         return AccessToken(token: given, userID: try await client.profile(token: given).user.userID, expiresIn: 0)
     }
 
-    /// A task group would wait for a function that ignores its cancellation, so the result goes through a promise.
+    /// Calls `getToken` with a timeout. A task group would wait for a function that ignores its cancellation, so the
+    /// result goes through a promise.
     private nonisolated static func call(
         _ getToken: @escaping @Sendable () async throws -> String?, within timeout: TimeAmount
     ) async throws -> String? {

@@ -1,11 +1,11 @@
 internal import Foundation
 
-/// Whom a token says that it is for. Nodes check that claim, and this client only reads it.
+/// The issuer and the subject that a JWT claims. Nodes verify those claims, and this client only reads them.
 struct TokenSubject: Codable, Equatable, Sendable {
     var iss: String?
     var sub: String
 
-    /// Nil if the token is no JWT, or names its user in another claim.
+    /// Returns nil if the token is not a JWT, or names its user in another claim than `sub`.
     init?(of token: String) {
         let parts = token.split(separator: ".")
         guard parts.count == 3 else { return nil }
@@ -17,6 +17,7 @@ struct TokenSubject: Codable, Equatable, Sendable {
         self = subject
     }
 
-    /// Two issuers may have different names for one user, so only a node can compare those.
+    /// Whether the two subjects are certainly different users. Two issuers may have different names for one user, so
+    /// only a node can compare subjects from different issuers.
     func isAnotherUser(than other: TokenSubject?) -> Bool { other != nil && other?.iss == iss && other?.sub != sub }
 }

@@ -3,8 +3,10 @@ public import RoostModel
 public import RoostProtocol
 
 extension ClientChange.Kind {
-    /// Pass this to `RoostSession.submit`. Others find it in `messages`, as a change with `pressedButton`.
-    /// - Parameter revision: that of the message as the user saw it. If it has been edited since, the press is refused.
+    /// Returns the change that presses a button of a message. Pass it to `RoostSession.submit`. Other sessions receive
+    /// it in `messages`, as a change with `pressedButton`.
+    /// - Parameter revision: the revision of the message as the user saw it. If the message has been edited since, the
+    ///   press is refused.
     public static func press(_ button: String, revision: UInt64? = nil) -> Self {
         .extended(ExtensionChange(ButtonPress(button, revision: revision)))
     }
@@ -20,9 +22,13 @@ extension RoostSession {
 }
 
 extension LiveChat {
-    /// Unlike other changes, a press is shown only once a node has accepted it: somebody else may have been first.
+    /// Presses a button of a message. Unlike other changes, a press is shown only once a node has accepted it, because
+    /// somebody else may have pressed first.
     public func press(_ button: String, in message: ChatMessage) throws(RoostError) {
-        try change(message, "press") { ($0.button, $0.revision) = (button, message.revision) }
+        try change(message, "press") {
+            $0.button = button
+            $0.revision = message.revision
+        }
     }
 }
 

@@ -1,8 +1,9 @@
 public import RoostModel
 public import RoostProtocol
 
-// Apps of version 1.1 name these forms in conformances and function references, where a further parameter with a default
-// value does not match. They have no default values themselves, so no call is ambiguous.
+// These overloads keep the signatures of version 1.1 of this library. Apps name them in protocol conformances and
+// function references, where a method with a further parameter does not match, even if that has a default value. The
+// overloads have no default values themselves, so no call is ambiguous.
 
 extension RoostClient {
     public func conversations(cursor: String?, limit: Int, partial: Bool, token: String) async throws(RoostError)

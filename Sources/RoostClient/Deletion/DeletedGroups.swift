@@ -1,7 +1,7 @@
 public import RoostModel
 
 extension RoostClient {
-    /// Deletes a group or channel for everybody, with its messages and files. Only its owner may.
+    /// Deletes a group or channel for everybody, with its messages and files. Only its owner may do this.
     public func deleteGroup(_ id: ConversationID, token: String) async throws(RoostError) {
         try await submit("DELETE", "/api/conversations/\(id)", [:], token, repeatable: false)
     }
@@ -16,7 +16,8 @@ extension Messenger {
 }
 
 extension ConversationRecord {
-    /// This is all that a device keeps of a deleted group, so that no late copy of it or of a message brings it back.
+    /// Creates the marker that is all that a device keeps of a deleted group. It keeps a late copy of the group or of a
+    /// message from bringing the group back.
     init(deleted id: ConversationID) {
         self.init(id: id)
         name = "Deleted group"

@@ -2,10 +2,10 @@ internal import CZip
 internal import NIOCore
 
 extension ByteBuffer {
-    /// Unpacks a gzip file, which ends with its unpacked size (RFC 1952).
+    /// Decompresses a gzip file. Its last four bytes give the decompressed size (RFC 1952).
     func gunzipped(maxBytes: Int) throws(RoostError) -> [UInt8] {
         let size = getInteger(at: writerIndex - 4, endianness: .little, as: UInt32.self) ?? 0
-        // With a byte to spare, zlib gets to the checksum before the room is full.
+        // With one spare byte, zlib reaches the checksum before the output buffer is full.
         let room = Swift.min(Int(clamping: size), maxBytes) + 1
         var isWhole: Int32 = 0
         let bytes = [UInt8](unsafeUninitializedCapacity: room) { target, count in

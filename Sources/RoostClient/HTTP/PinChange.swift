@@ -1,13 +1,13 @@
 public import RoostModel
 
-/// Somebody has pinned or unpinned a message.
+/// A record that somebody has pinned or unpinned a message.
 public struct PinChange: Sendable, Equatable, Decodable {
-    /// Its own place among the conversation's messages.
+    /// The position of this change itself among the conversation's messages.
     public let seq: UInt64
-    /// The seq of the message.
+    /// The seq of the message that was pinned or unpinned.
     public let target: UInt64
     public let sender: UserID
-    /// UNIX seconds.
+    /// When the change was made, in UNIX seconds.
     public let sentAt: Double
     public let isPinned: Bool
 

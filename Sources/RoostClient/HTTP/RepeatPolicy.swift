@@ -1,12 +1,14 @@
-/// Decides which requests may be sent again although a node may have carried them out. `Clients/vectors/requests.json`
-/// has the reason for each route.
+/// Decides which HTTP requests may be sent again although a node may have carried them out.
+/// `Clients/vectors/requests.json` has the reason for each route.
 enum RepeatPolicy {
-    /// A POST is sent once unless it is listed here. A star stands for one segment of the path.
+    /// The paths on which a POST may be repeated. Any other POST is sent only once. A star stands for one segment of
+    /// the path.
     private static let harmlessPosts = [
         "login", "login/begin", "logout", "token", "server/tokens", "settings", "qr-code", "reports", "threads/read",
         "conversations", "conversations/*/members", "conversations/*/join", "invites/*/join", "team/people/*/removal",
     ]
-    /// Other methods are repeated, except on these paths, where they use up a code or a password.
+    /// Requests with other methods than GET and POST are repeated, except on these paths, where they use up a code or a
+    /// password.
     private static let singleUsePaths = ["me/password", "me/totp"]
 
     /// - Parameter target: the path and the query, beginning with `/api/`.

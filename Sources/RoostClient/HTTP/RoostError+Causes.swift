@@ -7,7 +7,8 @@ extension RoostError {
         return RoostError(.invalidField, "\"\(url)\" is not http://host:port: \(advice)")
     }
 
-    /// The error for a token that no HTTP header can carry, or nil. It never quotes the token, which is a secret.
+    /// Returns the error for a token that no HTTP header can carry, or nil if the token is usable. The error never
+    /// quotes the token, which is a secret.
     static func invalidToken(_ token: String) -> RoostError? {
         guard token.utf8.contains(where: { $0 < 0x20 && $0 != UInt8(ascii: "\t") || $0 == 0x7f }) else { return nil }
         return RoostError(.unauthorized, "the token contains a line break or another control character: remove it")

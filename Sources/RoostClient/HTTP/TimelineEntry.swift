@@ -1,6 +1,6 @@
 public import RoostModel
 
-/// What `timeline` gives.
+/// An item that `RoostClient.timeline` returns: a message, or an event such as somebody joining.
 public enum TimelineEntry: Sendable, Equatable, Decodable {
     case message(StoredMessage)
     case event(StoredEvent)
@@ -19,15 +19,16 @@ public enum TimelineEntry: Sendable, Equatable, Decodable {
     }
 }
 
-/// A change of a conversation or of its members, as history gives it.
+/// A change of a conversation's settings or members, as the conversation's history returns it.
 public struct StoredEvent: Sendable, Equatable, Codable {
     public let id: MessageID
     public let seq: UInt64
-    /// All zeros for an operator. Those who join by themselves are the sender.
+    /// The user who made the change, or an id of all zeros for an operator. A user who joins by themselves is the
+    /// sender.
     public let sender: UserID
-    /// UNIX seconds.
+    /// When the change was made, in UNIX seconds.
     public let sentAt: Double
-    /// `members` or `conversation`.
+    /// The kind of change: `members`, or `conversation` for a change of settings.
     public let kind: String
 
     @OrEmpty public var added: [UserID]
@@ -35,7 +36,8 @@ public struct StoredEvent: Sendable, Equatable, Codable {
     /// The roles that changed, by user id.
     @OrEmpty public var roles: [String: String]
 
-    /// Which of `name`, `avatar`, `ttl`, `visibility`, `history` and `slow_seconds` changed. Empty if 1.0 stored it.
+    /// Which of `name`, `avatar`, `ttl`, `visibility`, `history` and `slow_seconds` changed. The list is empty if a
+    /// node of version 1.0 stored the event.
     @OrEmpty public var changed: [String]
     public let name: String?
     public let avatar: String?
@@ -43,18 +45,18 @@ public struct StoredEvent: Sendable, Equatable, Codable {
     public let visibility: String?
     public let history: String?
     public let slowSeconds: UInt32?
-    /// `name` and `avatar` were replaced since, and are unknown.
+    /// Whether a later event has replaced `name` and `avatar`, so that their values in this event are no longer known.
     @OrEmpty public var isReplaced: Bool
 
-    /// The members whom it is about.
+    /// The members whom the event is about.
     var subjects: [UserID] { added + removed + roles.keys.compactMap { UserID($0) } }
 
-    /// Whether it takes the name and the avatar out of all earlier changes of the conversation.
+    /// Whether this event removes the name and the avatar from all earlier events of the conversation.
     var replacesNames: Bool {
         kind == "conversation" && (changed.isEmpty || changed.contains("name") || changed.contains("avatar"))
     }
 
-    /// This change of the conversation as history gives it once a later one has replaced its name and avatar.
+    /// This event as the history returns it once a later event has replaced its name and avatar.
     var replaced: StoredEvent {
         func ifChanged<Value>(_ field: String, _ value: Value?) -> Value? { changed.contains(field) ? value : nil }
         return StoredEvent(

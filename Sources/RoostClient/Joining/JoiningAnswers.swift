@@ -13,10 +13,10 @@ public struct ConversationInvite: Sendable, Equatable, Decodable {
     }
 }
 
-/// A conversation as those see it who are not in it.
+/// A conversation as it appears to users who are not members.
 public struct ConversationListing: Sendable, Equatable, Decodable {
     public let id: ConversationID
-    /// `group` or `channel`.
+    /// The conversation's type, which is `group` or `channel`.
     public let type: String
     public let name: String?
     public let avatar: String?
@@ -28,11 +28,11 @@ public struct ConversationListing: Sendable, Equatable, Decodable {
     }
 }
 
-/// `nextCursor` asks for the next page, and is nil at the end.
+/// A page of the directory of open conversations. `nextCursor` fetches the next page, and is nil on the last page.
 public struct DirectoryPage: Sendable, Equatable, Decodable {
     public let conversations: [ConversationListing]
     public let nextCursor: String?
-    /// Some conversations could not be read just now.
+    /// Whether some conversations are missing because the server could not read them just now.
     @OrEmpty public var isIncomplete: Bool
 
     private enum CodingKeys: String, CodingKey {
@@ -44,7 +44,7 @@ public struct DirectoryPage: Sendable, Equatable, Decodable {
 public struct RestrictedUser: Sendable, Equatable, Decodable {
     public let user: User
     public let isBanned: Bool
-    /// UNIX seconds.
+    /// When the user may post again, in UNIX seconds.
     public let silencedUntil: Double?
 
     private enum Keys: String, CodingKey { case banned, silencedUntil = "silenced_until" }
@@ -56,7 +56,7 @@ public struct RestrictedUser: Sendable, Equatable, Decodable {
     }
 }
 
-/// `nextCursor` asks for the next page, and is nil at the end.
+/// A page of banned or silenced users. `nextCursor` fetches the next page, and is nil on the last page.
 public struct RestrictionPage: Sendable, Equatable, Decodable {
     public let restrictions: [RestrictedUser]
     public let nextCursor: String?

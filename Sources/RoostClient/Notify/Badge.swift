@@ -1,8 +1,9 @@
 public import RoostModel
 
 extension Conversation {
-    /// Returns what it adds to a badge unless it is muted or archived.
-    /// - Parameter accountLevel: the `notify` of the user's profile.
+    /// Returns the number that this conversation adds to the app's badge, provided that it is neither muted nor
+    /// archived.
+    /// - Parameter accountLevel: the account's notification level, which is `notify` in the user's profile.
     public func badge(accountLevel: NotifyLevel) -> Int {
         (notify ?? accountLevel).countsAll(in: type) ? totalUnread : priorityUnread
     }
@@ -21,7 +22,8 @@ extension ConversationRecord {
         mentions = count
     }
 
-    /// Returns what is left of `priorityUnread` when only so many mentions are still unread.
+    /// Returns what is left of `priorityUnread` when only `count` mentions are still unread. `priorityUnread` is the
+    /// number of unread messages that count under the notification level `mentions`.
     private func priorityCount(withMentions count: Int) -> Int {
         let read = (mentions ?? 0) &- count
         return max((priorityUnread ?? 0) &- read, threadUnread ?? 0, count)

@@ -1,7 +1,8 @@
 public import RoostModel
 
-/// With the level `mentions`, only direct messages, mentions, replies in followed threads and reminders are pushed and
-/// count in the badge. Nodes before version 1.4 make these requests fail with `unsupported`.
+/// Requests that set notification levels. With the level `mentions`, only direct messages, mentions, replies in
+/// followed threads and reminders are pushed and count in the badge. With nodes before version 1.4, these requests fail
+/// with `unsupported`.
 extension RoostClient {
     @discardableResult
     public func changeProfile(notify: NotifyLevel, token: String) async throws(RoostError) -> Profile {
@@ -21,7 +22,7 @@ extension RoostClient {
     {
         let name = level.map { JSONValue.string($0.name) } ?? JSONValue.null
         let response = try await submit("PUT", path, ["notify": name], token)
-        // An older node ignores the field.
+        // A node before version 1.4 ignores the field, and leaves it out of its response.
         guard try (response.decoded() as JSONValue)["notify"] != nil else {
             throw RoostError(.unsupported, "notify needs nodes of version 1.4: upgrade the cluster")
         }
@@ -30,7 +31,7 @@ extension RoostClient {
 }
 
 extension Messenger {
-    /// Sets the account's notification level. It needs a connection.
+    /// Sets the account's notification level. This needs a connection.
     public func changeSettings(notify: NotifyLevel) async throws(RoostError) {
         _ = try await call { client, token throws(RoostError) in
             try await client.changeProfile(notify: notify, token: token)
@@ -45,7 +46,8 @@ extension Messenger {
         keepNotifyLevel(profile["notify"]?.stringValue, ofRequest: number)
     }
 
-    /// Does nothing if the response to a later request has come first.
+    /// Stores the account's notification level from the response to the request with this number. Does nothing if the
+    /// response to a later request has arrived first.
     func keepNotifyLevel(_ name: String?, ofRequest number: Int) {
         guard number > link.levelsAnswered else { return }
         link.levelsAnswered = number
@@ -61,7 +63,8 @@ extension Messenger {
 }
 
 extension LiveChat {
-    /// Sets this conversation's notification level. Nil makes it follow the account's. It needs a connection.
+    /// Sets this conversation's notification level. Nil makes the conversation follow the account's level. This needs a
+    /// connection.
     public func changeSettings(notify: NotifyLevel?) async throws(RoostError) {
         let record: ConversationRecord = try await messenger.call { client, token throws(RoostError) in
             try await client.setLevel(notify, at: "/api/conversations/\(id)/me", token).decoded()

@@ -1,6 +1,6 @@
 internal import RoostModel
 
-/// A message's `poll` as nodes spell it. In a `send` it has neither `closed` nor `counts`.
+/// A message's `poll` in the JSON form that nodes use. In a `send` frame, a poll has neither `closed` nor `counts`.
 struct PollRecord: Codable, Equatable, Sendable {
     var options: [String]
     var multiple: Bool?
@@ -14,7 +14,9 @@ struct PollRecord: Codable, Equatable, Sendable {
 
     func shown(mine: [Int]) -> Poll {
         var poll = Poll(options: options, isMultiple: multiple == true)
-        (poll.counts, poll.isClosed, poll.ownVotes) = (counts ?? [], closed == true, mine)
+        poll.counts = counts ?? []
+        poll.isClosed = closed == true
+        poll.ownVotes = mine
         return poll
     }
 }

@@ -4,7 +4,7 @@ public import RoostProtocol
 /// One user's choice in a poll.
 public struct Voter: Sendable, Equatable, Decodable {
     public let user: User
-    /// Indexes into the poll's options.
+    /// The options that the user has chosen, as indexes into the poll's options.
     public let options: [Int]
 
     private enum Keys: CodingKey { case options }
@@ -14,7 +14,7 @@ public struct Voter: Sendable, Equatable, Decodable {
     }
 }
 
-/// `nextCursor` asks for the next page, and is nil at the end.
+/// A page of a poll's voters. `nextCursor` fetches the next page, and is nil on the last page.
 public struct VoterPage: Sendable, Equatable, Decodable {
     public let voters: [Voter]
     public let nextCursor: String?
@@ -23,7 +23,7 @@ public struct VoterPage: Sendable, Equatable, Decodable {
 }
 
 extension RoostClient {
-    /// Who has voted in a poll, 1,000 per page.
+    /// Returns the users who have voted in a poll, 1,000 per page.
     public func votes(in seq: UInt64, of id: ConversationID, cursor: String? = nil, token: String)
         async throws(RoostError) -> VoterPage
     {
@@ -31,14 +31,15 @@ extension RoostClient {
     }
 }
 
-/// Pass these to `RoostSession.submit`. The new counts follow in `messages`, as a change of the kind `extended`.
+/// The changes of a poll, to pass to `RoostSession.submit`. The new counts then arrive in the session's `messages`, as
+/// a change of the kind `extended`.
 extension ClientChange.Kind {
     /// Replaces the user's whole choice with these indexes. An empty list takes the vote back.
     public static func vote(for options: [Int]) -> Self {
         .extended(ExtensionChange(poll: .vote(for: Set(options).sorted())))
     }
 
-    /// The poll's sender, the conversation's owner and its admins may close it.
+    /// Closes a poll. The poll's sender, the conversation's owner and its admins may do this.
     public static var closePoll: Self { .extended(ExtensionChange(poll: .close)) }
 }
 
@@ -55,19 +56,22 @@ extension RoostSession {
 }
 
 extension LiveChat {
-    /// Replaces the user's whole choice with these indexes. An empty list takes the vote back. The vote is undone if the
-    /// question is edited before it reaches a node.
+    /// Replaces the user's whole choice with these indexes. An empty list takes the vote back. The vote is undone if
+    /// the question is edited before the vote reaches a node.
     public func vote(in message: ChatMessage, for options: [Int]) throws(RoostError) {
-        let poll: Poll = try Self.poll(of: message)
-        let chosen: [Int] = Set(options).sorted()
+        let poll = try Self.poll(of: message)
+        let chosen = Set(options).sorted()
         guard chosen.allSatisfy(poll.options.indices.contains), poll.isMultiple || chosen.count < 2 else {
-            let allowed: String = poll.isMultiple ? "indexes" : "one index"
+            let allowed = poll.isMultiple ? "indexes" : "one index"
             throw RoostError(.invalidField, "options must be \(allowed) from 0 to \(poll.options.count - 1), or none")
         }
-        try change(message, "vote") { ($0.options, $0.question) = (chosen, message.text) }
+        try change(message, "vote") {
+            $0.options = chosen
+            $0.question = message.text
+        }
     }
 
-    /// The poll's sender, the conversation's owner and its admins may close it.
+    /// Closes a poll. The poll's sender, the conversation's owner and its admins may do this.
     public func closePoll(_ message: ChatMessage) throws(RoostError) {
         _ = try Self.poll(of: message)
         try change(message, "close_poll") { _ in }

@@ -7,7 +7,7 @@ extension RoostClient {
         do throws(RoostError) {
             return try await submit("POST", "/api/previews", ["url": .string(url)], token).decoded() as LinkPreview
         } catch {
-            // Nodes before version 1.2 answer with 404 too.
+            // Nodes before version 1.2 have no previews, and also respond with 404.
             guard error.status == 404 || error.status == 422 else { throw error }
             return nil
         }
@@ -15,7 +15,8 @@ extension RoostClient {
 }
 
 extension Messenger {
-    /// As `RoostClient.preview(of:token:)`.
+    /// Asks a node for the preview of a link, to be sent with a message. Returns nil if the page gives none, or if the
+    /// cluster makes no previews.
     public func preview(of url: String) async throws(RoostError) -> LinkPreview? {
         try await call { client, token throws(RoostError) in try await client.preview(of: url, token: token) }
     }
@@ -33,7 +34,8 @@ extension LinkPreview: Encodable {
         try fields.encodeIfPresent(file, forKey: .file)
     }
 
-    /// Returns the preview if it stays when its message is given this content, as a node decides that.
+    /// Returns this preview if its link still appears in the message's new content, and otherwise nil. Nodes apply the
+    /// same rule to an edit.
     func kept(with content: JSONValue?) -> Self? {
         WebLink(url)?.appears(in: (content?["text"] ?? content)?.stringValue ?? "") == true ? self : nil
     }
@@ -43,7 +45,10 @@ extension LiveChat {
     /// Adds a preview to the user's own message, or removes it with nil. The message does not count as edited.
     public func setPreview(_ preview: LinkPreview?, of message: ChatMessage) throws(RoostError) {
         try change(message, "edit") {
-            ($0.type, $0.content, $0.preview, $0.setsPreview) = (message.type, message.content, preview, true)
+            $0.type = message.type
+            $0.content = message.content
+            $0.preview = preview
+            $0.setsPreview = true
         }
     }
 }

@@ -1,5 +1,6 @@
 extension Messenger {
-    /// Has this device's pushes sent to an address, such as `.apns(token:)` with what the system gave the app.
+    /// Registers the address to which this device's push notifications are sent, such as `.apns(token:)` with the token
+    /// that the system gave the app.
     public func enablePush(at address: PushAddress) async throws(RoostError) {
         try await client.enablePush(on: device, at: address, token: token())
     }

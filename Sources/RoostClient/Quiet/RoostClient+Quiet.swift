@@ -2,14 +2,15 @@ internal import NIOCore
 public import RoostModel
 internal import RoostProtocol
 
-/// Nil clears each of these.
+/// Requests that set the user's status, pause their notifications, and set their quiet hours. Passing nil clears a
+/// setting.
 extension RoostClient {
     @discardableResult
     public func setStatus(_ status: UserStatus?, token: String) async throws(RoostError) -> Profile {
         try await set("status", to: status, token)
     }
 
-    /// - Parameter end: UNIX seconds.
+    /// - Parameter end: when the pause ends, in UNIX seconds.
     @discardableResult
     public func pauseNotifications(until end: Int64?, token: String) async throws(RoostError) -> Profile {
         try await set("quiet_until", to: end, token)
@@ -23,11 +24,11 @@ extension RoostClient {
     private func set(_ field: String, to value: some JSONWritable, _ token: String) async throws(RoostError) -> Profile
     {
         let json: JSONValue? = try? APICoding.value(JSONValue.self, of: JSONText { $0.value(value) }.bytes)
-        let answer = try await submit("PUT", "/api/me", [field: json ?? JSONValue.null], token)
-        // An older node ignores the field.
-        guard try (answer.decoded() as JSONValue)["quiet"] != nil else {
+        let response = try await submit("PUT", "/api/me", [field: json ?? JSONValue.null], token)
+        // A node before version 1.3 ignores the field, and has no `quiet` in its response.
+        guard try (response.decoded() as JSONValue)["quiet"] != nil else {
             throw RoostError(.unsupported, "\(field) needs nodes of version 1.3: upgrade the cluster")
         }
-        return try answer.decoded()
+        return try response.decoded()
     }
 }

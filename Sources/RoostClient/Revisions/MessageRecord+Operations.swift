@@ -1,24 +1,31 @@
 internal import RoostModel
 
-/// Shows what the user has done before a node's copy does.
+/// Applies the user's own edits, reactions and other operations to a message, so that they show before a node sends the
+/// changed message.
 extension MessageRecord {
-    /// The same operation twice changes nothing more.
+    /// Returns the message with the operation applied. Applying the same operation again changes nothing.
     func showing(_ operation: OperationRecord, at time: Double) -> Self {
         guard !isDeleted else { return self }
-        var next: Self = self
+        var next = self
         switch operation.op {
         case "delete": return tombstone
         case "edit" where operation.setsPreview == true: next.preview = operation.preview
         case "edit":
-            (next.type, next.content, next.editedAt) = (operation.type ?? "text", operation.content, time)
-            (next.streaming, next.done, next.interrupted) = (nil, operation.done, operation.interrupted)
-            (next.mentions, next.preview) = (operation.mentions ?? mentions, preview?.kept(with: operation.content))
+            next.type = operation.type ?? "text"
+            next.content = operation.content
+            next.editedAt = time
+            next.streaming = nil
+            next.done = operation.done
+            next.interrupted = operation.interrupted
+            next.mentions = operation.mentions ?? mentions
+            next.preview = preview?.kept(with: operation.content)
         case "pin": next.pinned = operation.pinned ?? true
         case "react":
-            var counts: [String: Int] = reactionCounts
+            var counts = reactionCounts
             for emoji in Emoji.distinct(myReactions ?? []) { counts[emoji, default: 0] &-= 1 }
             for emoji in Emoji.distinct(operation.emoji ?? []) { counts[emoji, default: 0] &+= 1 }
-            (next.reactions, next.myReactions) = (counts, operation.emoji)
+            next.reactions = counts
+            next.myReactions = operation.emoji
         case "vote" where poll?.closed != true:
             next.poll?.counts = poll?.shown(mine: myVotes ?? []).counts.enumerated().map { option, count in
                 let others: UInt32 = myVotes?.contains(option) == true && count > 0 ? count - 1 : count
@@ -31,8 +38,9 @@ extension MessageRecord {
         return next
     }
 
-    /// A copy whose revision has reached the operation's seq shows it already.
-    /// - Parameter hasRevisions: whether the cluster gives revisions, so that older copies can be told from newer ones.
+    /// Returns the message with an operation applied that a node has accepted under `seq`. A copy whose revision has
+    /// reached that seq includes the operation already, and is returned unchanged.
+    /// - Parameter hasRevisions: whether the cluster sends revisions, so that older copies can be told from newer ones.
     func showing(_ operation: OperationRecord, acceptedAs seq: UInt64, at time: Double, hasRevisions: Bool) -> Self {
         guard seq > revision ?? 0 else { return self }
         var next = showing(operation, at: time)

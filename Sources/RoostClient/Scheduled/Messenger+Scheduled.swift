@@ -2,7 +2,8 @@ public import Foundation
 internal import NIOCore
 public import RoostModel
 
-/// The cluster keeps scheduled messages, so these need a connection. They work like those of `RoostClient`.
+/// The cluster keeps scheduled messages, so these methods need a connection. They work like the methods of
+/// `RoostClient` with the same names.
 extension Messenger {
     public func scheduledMessages() async throws(RoostError) -> ScheduledList {
         try await call { client, token throws(RoostError) in try await client.scheduledMessages(token: token) }
@@ -23,8 +24,9 @@ extension Messenger {
 }
 
 extension LiveChat {
-    /// Uploads the files now, and has the cluster send the message later. Unlike `send`, it needs a connection.
-    /// - Parameter time: by the cluster's clock, so add a delay to `Messenger.now`.
+    /// Uploads the files now, and has the cluster send the message later. Unlike `send`, this needs a connection.
+    /// - Parameter time: when to send the message, by the cluster's clock. To send after a delay, add that to
+    ///   `Messenger.now`.
     @discardableResult
     public func schedule(
         _ text: String, at time: Date, type: String = "text", replyTo: ChatMessage? = nil, mentions: [UserID] = [],
@@ -33,7 +35,9 @@ extension LiveChat {
     ) async throws(RoostError) -> ScheduledMessage {
         var details = MessageDetails(replyTo: replyTo.flatMap(seq), mentions: mentions, isSilent: isSilent, ttl: ttl)
         guard replyTo == nil || details.replyTo != nil else { throw ChatState.notSent }
-        (details.thread, details.poll, details.preview) = (ThreadReply(thread, alsoInMain: alsoInMain), poll, preview)
+        details.thread = ThreadReply(thread, alsoInMain: alsoInMain)
+        details.poll = poll
+        details.preview = preview
         if let meta { details.meta = ByteBuffer(bytes: try APICoding.encode(meta)) }
         for file in files {
             let attachment = try await messenger.call { client, token throws(RoostError) in

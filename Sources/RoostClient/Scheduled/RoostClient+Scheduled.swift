@@ -3,12 +3,13 @@ internal import NIOCore
 public import RoostModel
 internal import RoostProtocol
 
-/// Nodes before version 1.4 make these requests fail with `unsupported`.
+/// Requests for scheduled messages. With nodes before version 1.4, they fail with `unsupported`.
 extension RoostClient {
     /// Has the cluster send a message later, whether or not the user is connected then.
     /// - Parameters:
-    ///   - time: by the cluster's clock, from a minute ago to 366 days ahead.
-    ///   - id: makes a retry safe, because it replaces the scheduled message with this id.
+    ///   - time: when to send the message, by the cluster's clock. It may be from a minute ago to 366 days ahead.
+    ///   - id: the message's id. Passing one makes a retry safe, because the request replaces any scheduled message
+    ///     with this id.
     @discardableResult
     public func schedule(
         content: JSONValue, type: String = "text", details: MessageDetails? = nil, in conversation: ConversationID,
@@ -23,7 +24,8 @@ extension RoostClient {
         let message = ScheduledMessage(
             id: id ?? ClientIDs.message(), conversation: conversation, at: time, error: nil, fields: fields)
         do { return try await put(message, token) } catch {
-            // With a new id, this means that the request was repeated after its first attempt had succeeded.
+            // If the id was generated here, `alreadySent` means that the request was repeated after its first attempt
+            // had succeeded.
             guard id == nil, error.code == .alreadySent else { throw error }
             return message
         }
@@ -33,8 +35,9 @@ extension RoostClient {
         do { return try await get("/api/scheduled", [], token) } catch { throw Self.explained(error) }
     }
 
-    /// Changes what is given and keeps the rest. A failed message waits again, and needs a new time for that.
-    /// - Throws: `alreadySent` if it is too late.
+    /// Changes the values that are given, and keeps the rest. A message that has failed is scheduled again, and needs a
+    /// new time for that.
+    /// - Throws: `alreadySent` if the cluster has sent the message already.
     @discardableResult
     public func reschedule(
         _ message: ScheduledMessage, at time: Date? = nil, content: JSONValue? = nil, mentions: [UserID]? = nil,
@@ -43,7 +46,8 @@ extension RoostClient {
         try await put(message.changed(at: time, content: content, mentions: mentions), token)
     }
 
-    /// - Throws: `alreadySent` if it is too late.
+    /// Cancels a scheduled message.
+    /// - Throws: `alreadySent` if the cluster has sent the message already.
     public func unschedule(_ message: ScheduledMessage, token: String) async throws(RoostError) {
         _ = try await request("DELETE", message, [:], token)
     }
@@ -62,7 +66,8 @@ extension RoostClient {
         do { return try await submit(method, path, body, token) } catch { throw Self.explained(error) }
     }
 
-    /// A node that has these routes says which thing is unknown.
+    /// Turns the 404 of a node without these routes into `unsupported`. A node that has the routes says in its 404
+    /// which thing is unknown, with a code such as `unknown_conversation`.
     private static func explained(_ error: RoostError) -> RoostError {
         guard error.status == 404, !error.code.rawValue.hasPrefix("unknown_") else { return error }
         return RoostError(.unsupported, "scheduled messages need nodes of version 1.4: upgrade the cluster")

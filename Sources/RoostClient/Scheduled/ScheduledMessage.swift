@@ -7,17 +7,18 @@ public struct ScheduledMessage: Identifiable, Equatable, Sendable {
     public let id: MessageID
     public let conversation: ConversationID
     public let at: Date
-    /// Why it was not sent. It is nil while the message is waiting.
+    /// Why the message was not sent, or nil while it is waiting.
     public let error: RoostError?
-    /// The fields of its `send` frame. All are kept, so that a change loses none that this version does not know.
+    /// The fields of the `send` frame that the cluster will send. All are kept, so that rescheduling also preserves
+    /// fields that this library does not know.
     public let fields: [String: JSONValue]
 
     public var type: String { fields["type"]?.stringValue ?? "text" }
     public var content: JSONValue { fields["content"] ?? .null }
-    /// Empty unless the content is a string.
+    /// The content if that is a string, and otherwise an empty string.
     public var text: String { content.stringValue ?? "" }
     public var meta: JSONValue? { fields["meta"] }
-    /// The seq of its thread's root, if it is a reply.
+    /// The seq of the thread's root, if the message is a reply in a thread.
     public var thread: UInt64? { field("thread") }
     public var attachments: [Attachment] { field("attachments") ?? [] }
 
@@ -25,7 +26,8 @@ public struct ScheduledMessage: Identifiable, Equatable, Sendable {
         fields[name].flatMap { try? JSONDecoder().decode(Value.self, from: JSONEncoder().encode($0)) }
     }
 
-    /// Nil keeps a value. As in an edit, the preview is removed with its link.
+    /// Returns a copy with these values, where nil keeps a value. As in an edit, the link preview is removed if the new
+    /// content lacks its link.
     func changed(at time: Date?, content: JSONValue?, mentions: [UserID]?) -> ScheduledMessage {
         var next = fields
         if let content {
@@ -57,23 +59,24 @@ extension ScheduledMessage: Decodable {
 /// The user's scheduled messages in all conversations, earliest first.
 public struct ScheduledList: Equatable, Sendable, Decodable {
     public let messages: [ScheduledMessage]
-    /// Some could not be read just now.
+    /// Whether some messages are missing because the server could not read them just now.
     @OrEmpty public var isIncomplete: Bool
 
     private enum CodingKeys: String, CodingKey { case messages = "scheduled", isIncomplete = "incomplete" }
 }
 
-/// How many scheduled messages the user has in a conversation. Load them again when this value changes.
+/// How many scheduled messages the user has in a conversation. Load the messages again when this summary changes.
 public struct ScheduledSummary: Equatable, Sendable, Codable {
     public let waiting: Int
     public let failed: Int
-    /// UNIX seconds.
+    /// When these scheduled messages last changed, in UNIX seconds.
     public let changedAt: Double
 
     private enum CodingKeys: String, CodingKey { case waiting, failed, changedAt = "changed_at" }
 }
 
 extension ChatMessage {
-    /// A message that the user has sent is never unread, unless it is a reminder.
+    /// Whether the message can count as unread. The user's own message cannot, unless it is a reminder: a scheduled
+    /// message in the conversation with oneself.
     func canBeUnread(inSelfChat: Bool) -> Bool { !isDeleted && (!isMine || isScheduled && inSelfChat && thread == nil) }
 }

@@ -1,7 +1,7 @@
 internal import Foundation
 public import RoostModel
 
-/// A second factor that waits for its first code.
+/// A second factor that is being set up, and waits to be confirmed with its first code.
 public struct PendingFactor: Sendable, Equatable, Decodable {
     /// Show this `otpauth://` URI as a QR code, or open it in an authenticator.
     public let uri: String
@@ -12,9 +12,10 @@ public struct PendingFactor: Sendable, Equatable, Decodable {
 
 /// A second factor that has just been turned on.
 public struct ConfirmedFactor: Sendable, Equatable, Decodable {
-    /// Each works once in place of a code. They cannot be fetched again.
+    /// The recovery codes, each of which works once in place of an authenticator's code. They cannot be fetched again.
     public let recoveryCodes: [String]
-    /// It replaces a token that was good only for enrolling. If it is nil even then, log in again.
+    /// A full token, if the request was made with a token that was good only for adding a second factor. If this is nil
+    /// even then, log in again.
     public let token: AccessToken?
 
     private enum Keys: String, CodingKey { case recoveryCodes = "recovery_codes", token = "access_token" }
@@ -62,7 +63,8 @@ extension RoostClient {
         try await submitOnce("DELETE", target, ["password": password, "code": code], token)
     }
 
-    /// A code works once, so a request that may have arrived is not sent to another node.
+    /// Sends a request without retries. A code works only once, so a request that may have arrived is not sent to
+    /// another node.
     @discardableResult
     private func submitOnce(
         _ method: String, _ target: String, _ fields: [String: String?], _ token: String?
@@ -72,7 +74,7 @@ extension RoostClient {
 }
 
 extension AccessToken {
-    /// - Throws: `totpRequired` if no session can be opened with it.
+    /// - Throws: `totpRequired` if this token is good only for adding a second factor, and cannot open a session.
     func requireFull() throws(RoostError) {
         if mustEnrol {
             throw RoostError(.totpRequired, "this team requires a second factor: add one first", status: 403)

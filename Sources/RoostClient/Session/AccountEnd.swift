@@ -1,11 +1,12 @@
 internal import NIOCore
 internal import RoostProtocol
 
-/// Why an account has ended, as the `reason` of a node's refusal tells it. A token that has merely ended has none.
+/// Why an account has ended, according to the `reason` in a node's refusal. The refusal of a token that has merely
+/// expired or been revoked has no such reason.
 enum AccountEnd: String, Sendable, Decodable {
     case disabled, deleted
 
-    /// Nil unless the frame is a `signed_out` or an `error` with a known reason.
+    /// Returns nil unless the frame is a `signed_out` or an `error` with a known reason.
     init?(frame: ByteBuffer) {
         guard let reason = JSONBody.raw("reason", in: frame),
             let end = try? APICoding.value(Self.self, of: reason),

@@ -1,36 +1,38 @@
 internal import RoostModel
 
-/// The cluster's time, counted on from the last that a node has told: the device's own clock may be hours off. Times
-/// are in microseconds since 1970, and `now` is in the milliseconds of the machine.
+/// Estimates the cluster's time by counting on from the last time that a node has sent, because the device's own clock
+/// may be hours off. The cluster's times are in microseconds since 1970, and `now` is a monotonic time in milliseconds.
 struct ClusterClock: Sendable {
     private var last: (time: Int64, now: UInt64)?
 
     mutating func set(_ time: Int64, now: UInt64) { last = (time, now) }
 
-    /// It is that late at least. This is all there is to know of a node that tells no time.
+    /// Notes that the cluster's time is at least `time`. Such lower bounds are all that is known if a node does not
+    /// send its time.
     mutating func passed(_ time: Int64, now: UInt64) {
         if time > self.time(now: now) ?? .min { set(time, now: now) }
     }
 
-    /// Nil before a node has told anything.
+    /// Returns the cluster's time, or nil until a node has sent any time.
     func time(now: UInt64) -> Int64? {
         last.map { $0.time &+ (Int64(clamping: now) - Int64(clamping: $0.now)) &* 1_000 }
     }
 }
 
-/// Where a device continues if the cluster has forgotten it. It is given the cluster's times, in microseconds.
+/// Tracks the time from which a device asks for messages when it connects. A node uses that time only for a device that
+/// is new, or that the cluster has forgotten. The methods take the cluster's times, in microseconds.
 struct Bookmark: Sendable {
-    /// How long before its welcome a device begins that asks for `now`, in seconds.
+    /// A device that asks to start `now` starts this many seconds before the node's `welcome` frame.
     private static let nowBegins = 10.0
-    /// How much later than a newer message another one may arrive, in seconds.
+    /// The most seconds by which a message may arrive later than a newer message.
     private static let late = 60.0
 
-    /// Where the device began. It never goes back behind that.
+    /// Where the device began. The bookmark is never earlier than this.
     private var first: SessionStart
     private var hadSession = false
     private var welcomedAt: Int64?
     private var isCaughtUp = false
-    /// Everything up to this time has arrived.
+    /// All messages up to this time have arrived.
     private var arrivedTo: Int64?
     private var newest: Int64 = 0
 
@@ -38,7 +40,7 @@ struct Bookmark: Sendable {
 
     mutating func welcomed(at time: Int64?) {
         if !hadSession, let seconds = time.map(Self.seconds) {
-            // A node takes a time in the future for `now`.
+            // A node treats a start in the future as `now`.
             if case .at(let wanted) = first, wanted > seconds { first = .now }
             if first == .now { first = .at(seconds - Self.nowBegins) }
         }
@@ -59,7 +61,8 @@ struct Bookmark: Sendable {
 
     mutating func saw(_ sentAt: Int64) { newest = max(newest, sentAt) }
 
-    /// - Parameter oldestWaiting: when the oldest message was sent that the consumer is not done with.
+    /// Returns the start for the next connection.
+    /// - Parameter oldestWaiting: the time of the oldest message that the application has not finished handling.
     func start(oldestWaiting: Int64?) -> SessionStart {
         guard let complete = arrivedTo ?? (hadSession && first == .now ? newest : nil) else { return first }
         let since = Self.seconds(min(complete, oldestWaiting ?? .max)) - Self.late

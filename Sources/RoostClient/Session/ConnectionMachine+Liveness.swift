@@ -1,9 +1,10 @@
 internal import RoostProtocol
 
-/// Leaves a node that has fallen silent. The connection is kept until a spare one to another node works.
+/// Moves away from a node that has fallen silent. The old connection is kept until a spare connection to another node
+/// works.
 extension ConnectionMachine {
     var livenessDeadline: UInt64? {
-        let due: UInt64 = liveness.deadline(waitingSince: outbox.waitingSince)
+        let due = liveness.deadline(waitingSince: outbox.waitingSince)
         return (isOpen || phase == .dialing) && due < .max ? due : nil
     }
 

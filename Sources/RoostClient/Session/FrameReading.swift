@@ -3,9 +3,10 @@ internal import RoostModel
 internal import RoostProtocol
 
 extension ConnectionMachine.Event {
-    /// What a text frame of a node means.
+    /// Returns the events that a text frame from a node stands for.
     static func all(in text: ByteBuffer) -> [Self] {
-        // What can't be read belongs to a newer protocol; a gap would be closed by the next session.
+        // A frame that can't be read belongs to a newer protocol, and is ignored. If that leaves a gap, the next
+        // session fills it.
         guard let frame = try? ServerFrame(parsing: text) else { return [] }
         if case .unknown = frame, let state = try? StateFrame(parsing: text) { return [.receivedState(state)] }
         guard case .conversation(let id, nil) = frame, let json = JSONBody.raw("conversation", in: text),
@@ -16,7 +17,7 @@ extension ConnectionMachine.Event {
 }
 
 extension Message {
-    /// From a page of history that has one message.
+    /// Parses the JSON of a page of history that contains exactly one message.
     init?(onlyOneOf page: ByteBuffer) {
         let bytes = page.readableBytesView
         guard let first = bytes.firstIndex(of: UInt8(ascii: "{")), let last = bytes.lastIndex(of: UInt8(ascii: "}")),

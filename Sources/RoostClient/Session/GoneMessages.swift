@@ -1,16 +1,17 @@
 internal import NIOCore
 internal import RoostModel
 
-/// Knows which messages were edited, deleted or cleared, and when others expire, so that the consumer is not given their
-/// former content afterwards. Times are the cluster's, in microseconds.
+/// Tracks which messages were edited, deleted or cleared, and when others expire. Messages may wait in the session
+/// until the application consumes them, and must not reach it with their former content. Times are the cluster's, in
+/// microseconds.
 struct GoneMessages: Sendable {
     struct Edit {
         var time: Int64
-        /// 0 if only the edited message has told of it.
+        /// The seq of the edit, or 0 if the edit is known only from a copy of the edited message.
         var seq: UInt64
         var type: String
         var content: ByteBuffer
-        /// Nil keeps them.
+        /// The new mentions, or nil if the edit keeps those of the message.
         var mentions: [UserID]?
     }
 
@@ -20,15 +21,15 @@ struct GoneMessages: Sendable {
     }
 
     private struct Fate {
-        /// From when on it counts as deleted.
+        /// The time from which the message counts as deleted.
         var end = Int64.max
-        /// The user has deleted it for themselves, so not even a placeholder remains.
+        /// Whether the user has deleted the message for themselves, so that not even a placeholder remains.
         var isHidden = false
     }
 
     private var fates: [Place: Fate] = [:]
     private var cleared: [ConversationID: UInt64] = [:]
-    /// The latest of each message.
+    /// The latest edit of each message.
     private var edits: [Place: Edit] = [:]
 
     var count: Int { fates.count + cleared.count + edits.count }
@@ -61,14 +62,15 @@ struct GoneMessages: Sendable {
         edits[place]?.mentions = edit.mentions ?? known?.mentions
     }
 
-    /// For when nothing waits: their contents may be large.
+    /// Forgets all edits, because their contents may be large. Call this when no message is waiting for the
+    /// application.
     mutating func forgetEdits() { edits.removeAll() }
 
     mutating func clear(_ conversation: ConversationID, to seq: UInt64) {
         if seq > cleared[conversation] ?? 0 { cleared[conversation] = seq }
     }
 
-    /// Forgets all that does not concern these events.
+    /// Forgets everything that does not concern the given messages and changes.
     mutating func keep(for events: some Sequence<Message>) {
         let places = Set(events.map(Self.place))
         let conversations = Set(places.map(\.conversation))
@@ -77,7 +79,7 @@ struct GoneMessages: Sendable {
         cleared = cleared.filter { conversations.contains($0.key) }
     }
 
-    /// The event as a node would send it at this time. Nil if it would not send it at all.
+    /// Returns a message or change as a node would send it at `time`, or nil if a node would not send it at all.
     func left(of event: Message, at time: Int64) -> Message? {
         guard event.change == nil || event.change?.kind == .edit else { return event }
         let place = Self.place(of: event)
@@ -105,8 +107,10 @@ struct GoneMessages: Sendable {
         details.mentions = edit.mentions ?? details.mentions
         details.preview = details.preview?.kept(with: try? APICoding.value(JSONValue.self, of: edit.content))
         state.editedAt = edit.time
-        (message.type, message.content) = (edit.type, edit.content)
-        (message.details, message.state) = (details.isEmpty ? nil : details, state)
+        message.type = edit.type
+        message.content = edit.content
+        message.details = details.isEmpty ? nil : details
+        message.state = state
         return message
     }
 

@@ -1,15 +1,15 @@
 internal import NIOCore
 internal import RoostProtocol
 
-/// Makes strict JSON of what other writers of JSON produce: half a surrogate pair and invalid UTF-8 become U+FFFD, and a
-/// number that nodes do not read becomes the nearest double, or null.
+/// Turns the output of lenient JSON encoders into strict JSON. Half a surrogate pair and invalid UTF-8 become U+FFFD. A
+/// number that nodes would refuse becomes the nearest double, or null.
 struct JSONRepair {
     private static let maxNumberLength = 255
 
     private var rest: ArraySlice<UInt8>
     private var result = ByteBuffer()
 
-    /// A value that is strict JSON already stays as it is, byte for byte.
+    /// Returns the value as strict JSON. A value that is strict JSON already stays the same, byte for byte.
     static func repaired(_ value: ByteBuffer) throws(RoostError) -> ByteBuffer {
         if (try? check(value)) != nil { return value }
         var repair = JSONRepair(rest: Array(String(decoding: value.readableBytesView, as: UTF8.self).utf8)[...])
@@ -18,7 +18,7 @@ struct JSONRepair {
         return repair.result
     }
 
-    /// Throws unless a node reads the text as one value.
+    /// Throws unless a node would parse the text as one JSON value.
     static func check(_ text: ByteBuffer) throws(RoostError) {
         let fault = text.withUnsafeReadableBytes { bytes -> JSONError? in
             do throws(JSONError) {
@@ -57,7 +57,7 @@ struct JSONRepair {
         return UInt16(String(decoding: escape.dropFirst(2), as: UTF8.self), radix: 16)
     }
 
-    /// A number or a literal.
+    /// Copies or repairs a number, or a literal such as `true` or `NaN`.
     private mutating func copyWord() {
         let bytes = rest.prefix(while: Self.isOfWord)
         let word = String(decoding: bytes, as: UTF8.self)

@@ -1,11 +1,13 @@
 internal import RoostModel
 
-/// The last seq that a session has of each conversation, for the `read_seq` of its messages.
+/// The highest seq that a session has seen in each conversation. A message carries that seq as its `read_seq`, so that
+/// sending it marks no later message as read.
 struct KnownSeqs: Sendable {
-    /// The most entries of each table. When one is full, it starts again, and its seqs count as unknown.
+    /// The most entries in each of the two dictionaries. When either is full, both are emptied, and all seqs count as
+    /// unknown.
     private let capacity: Int
     private var seqs: [ConversationID: UInt64] = [:]
-    /// The conversations behind the usernames and ids that messages were sent to.
+    /// Maps the usernames and user ids that messages were addressed to onto their conversations.
     private var aliases: [String: ConversationID] = [:]
 
     init(capacity: Int) { self.capacity = capacity }
@@ -13,7 +15,10 @@ struct KnownSeqs: Sendable {
     subscript(target: String) -> UInt64? { (aliases[target] ?? ConversationID(target)).flatMap { seqs[$0] } }
 
     mutating func note(_ seq: UInt64, in conversation: ConversationID, alias: String? = nil) {
-        if max(seqs.count, aliases.count) > capacity { (seqs, aliases) = ([:], [:]) }
+        if max(seqs.count, aliases.count) > capacity {
+            seqs = [:]
+            aliases = [:]
+        }
         seqs[conversation] = max(seq, seqs[conversation] ?? 0)
         if let alias { aliases[alias] = conversation }
     }

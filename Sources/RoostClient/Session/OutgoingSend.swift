@@ -2,29 +2,33 @@ package import NIOCore
 package import RoostModel
 internal import RoostProtocol
 
-/// A send on its way out: the frame is written again until it is answered.
+/// A message or a change, such as an edit, that is being sent. Its frame is written again until a node accepts or
+/// refuses it.
 package struct OutgoingSend: Sendable, Equatable {
     package var id: MessageID
-    /// The conversation or the user: sends to one target keep their order.
+    /// The conversation or the user that the frame is addressed to. Sends to one target keep their order.
     package var target: String
     package var frame: ByteBuffer
-    /// It names its message by seq.
+    /// Whether this is a change of an earlier message, which the frame names by its seq.
     package var isChange = false
-    /// No node can have it.
+    /// Whether it is certain that no node has received the frame.
     package var isUnsent: Bool = false
     var context: Context?
 
-    /// What its user knew when they acted. It is added to the frame at each transmission.
+    /// What the user knew when they acted. This is added to the frame each time the frame is written.
     enum Context: Sendable, Equatable {
-        /// The last seq that the device had. Nil says that it had everything, which holds only on its first connection.
+        /// The last seq that the device had of the conversation. Nil claims that the device had every message, which
+        /// holds only on the first connection that the frame is written to.
         case read(UInt64?)
-        /// When a change was chosen, in microseconds of the cluster's time. Nil stands for when it was submitted.
+        /// When the user chose a change, in microseconds of the cluster's time. Nil stands for the moment at which the
+        /// change was submitted.
         case chosen(at: Int64?)
     }
 
+    /// Returns the frame with its context added, or without it if the frame would then exceed `maxBytes`.
     /// - Parameters:
-    ///   - waited: the milliseconds since it was submitted.
-    ///   - time: the cluster's time.
+    ///   - waited: the milliseconds since the send was submitted.
+    ///   - time: the cluster's time, in microseconds.
     func frame(after waited: UInt64, at time: Int64?, maxBytes: Int) -> ByteBuffer {
         let field: String
         switch context {
@@ -34,26 +38,29 @@ package struct OutgoingSend: Sendable, Equatable {
             let age: UInt64? = time.flatMap { time in chosenAt.map { UInt64(clamping: (time &- $0) / 1_000) } }
             field = #","age_ms":\#(age ?? waited)}"#
         }
-        var whole: ByteBuffer = frame
+        var whole = frame
         whole.moveWriterIndex(to: whole.writerIndex - 1)
         whole.writeString(field)
         return whole.readableBytes <= maxBytes ? whole : frame
     }
 
-    /// Removes the seqs, which may belong to other messages after a restore. A reply becomes a plain message.
+    /// Returns this send without its seqs, which may belong to other messages after the cluster was restored from a
+    /// backup. A reply becomes a plain message.
     func withoutSeqs() throws(RoostError) -> OutgoingSend {
         guard !isChange else { throw RoostError(.unknownMessage, "the cluster was restored") }
         guard case .send(var send)? = try? ClientFrame(parsing: frame, contentLimit: .max) else { return self }
         send.details?.replyTo = nil
         send.details?.thread = nil
         send.readSeq = nil
-        var plain: OutgoingSend = self
-        (plain.frame, plain.context) = (send.text, .read(0))
+        var plain = self
+        plain.frame = send.text
+        plain.context = .read(0)
         return plain
     }
 }
 
-/// These repair what a node could not read, or throw the error that it would have.
+/// These initialisers repair JSON that a node could not read. If that is impossible, they throw the error that the node
+/// would have returned.
 extension OutgoingSend {
     init(_ given: ClientSend, id: MessageID) throws(RoostError) {
         var send = given
@@ -61,7 +68,7 @@ extension OutgoingSend {
         send.content = try JSONRepair.repaired(send.content)
         if let meta = send.details?.meta { send.details?.meta = try JSONRepair.repaired(meta) }
         self.init(id: id, target: send.conversation?.description ?? send.toUser ?? "", frame: send.text)
-        // The frame is one more level around the content.
+        // The frame nests the content one level deeper, which may exceed the limit on depth.
         try JSONRepair.check(frame)
     }
 

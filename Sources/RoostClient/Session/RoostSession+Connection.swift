@@ -2,7 +2,7 @@ internal import NIOCore
 internal import RoostModel
 internal import RoostProtocol
 
-/// Opens a socket, and tells the machine what happens to it.
+/// Opens the session's WebSocket, and reports what happens on it to the session's state machine.
 extension RoostSession {
     func dial(_ server: ServerAddress) {
         doubted = Set(machine.inbox.waitingConversations)
@@ -16,21 +16,23 @@ extension RoostSession {
         if connection == nil { feed(.dialFailed(.refused(status: 401, body: "", retryAfterSeconds: nil))) }
     }
 
-    /// Nil without a token.
+    /// Begins to connect to a node. Returns nil if the session has no token.
     func open(_ server: ServerAddress) -> SessionConnection? {
         guard let token else { return nil }
-        // Only a consumer that keeps messages and conversations has a use for new copies.
-        let features: String = "changes,signals,streams,polls,buttons" + (journal == nil ? "" : ",state")
+        // The feature `state` makes nodes send a new copy of whatever changes. Only a consumer that stores messages and
+        // conversations, and so reads the `journal`, has a use for those copies.
+        let features = "changes,signals,streams,polls,buttons" + (journal == nil ? "" : ",state")
         let query =
             "device_id=\(device)&start=\(machine.start.query)&features=\(features)"
             + (machine.options.isLean ? ",lean" : "") + (machine.options.backlog.map { "&backlog=\($0)" } ?? "")
         let target = "/api/ws/\(token.userID)?\(query)"
-        // A cluster may allow 2 MiB of content. A message that did not fit would end each session.
+        // A cluster may allow 2 MiB of content. A message that did not fit into `maxMessage` would end every session.
         let request = DialRequest(
             server: server, tls: client.tls, target: target, protocols: "roost.v1, \(token.token)",
             maxMessage: 4 * 1_048_576, timeout: dialTimeout)
         let connection = SessionConnection(session: self)
-        // A dial may fail at once, and the caller must have stored the connection by then.
+        // The dial starts in a later task, because it may fail at once, and the caller must have stored the connection
+        // by then.
         eventLoop.execute { [eventLoop] in
             WebSocketDialer.dial(request, on: eventLoop, delegate: connection).whenComplete { result in
                 self.assumeIsolated { $0.dialled(connection, result) }
@@ -40,9 +42,9 @@ extension RoostSession {
     }
 
     private func dialled(_ connection: SessionConnection, _ result: Result<any Channel, any Error>) {
-        let isSpare: Bool = spare === connection
+        let isSpare = spare === connection
         guard isSpare || self.connection === connection else {
-            // Given up meanwhile.
+            // The session has abandoned this connection while it was being dialled.
             if case .success(let channel) = result { channel.close(promise: nil) }
             return
         }
@@ -74,7 +76,8 @@ extension RoostSession {
             guard journal != nil else { continue }
             if cluster != nil, cluster != machine.inbox.clusterID { journal?.forgetSeqs() }
             journal?.add(frame, events, watched: machine.watched)
-            // Answers and notices keep their place among the frames.
+            // The actions are performed after each frame, so that results and notices keep their order among the frames
+            // in the journal.
             perform(actions)
             actions = []
         }

@@ -1,12 +1,12 @@
 internal import NIOCore
 public import RoostModel
 
-/// A forwarded message has the content, the files, the preview and the poll's options of the original. No file is
-/// uploaded again.
+/// Forwards messages. A forwarded message has the content, the files, the link preview and the poll's options of the
+/// original. No file is uploaded again.
 extension RoostSession {
     public func forward(_ message: Message, to target: SendTarget) async throws(RoostError) -> Accepted {
         guard message.change == nil, message.state?.isDeleted != true else { throw Self.nothingToForward }
-        let original: MessageDetails = message.details ?? MessageDetails()
+        let original = message.details ?? MessageDetails()
         return try await forward(
             message.content, message.type, original.attachments, original.poll, original.preview, to: target)
     }
@@ -22,7 +22,8 @@ extension RoostSession {
         to target: SendTarget
     ) async throws(RoostError) -> Accepted {
         var details = MessageDetails(attachments: files, isForwarded: true)
-        (details.poll, details.preview) = (poll, preview)
+        details.poll = poll
+        details.preview = preview
         return try await submit(content: content, type: type, to: target, details: details).accepted()
     }
 

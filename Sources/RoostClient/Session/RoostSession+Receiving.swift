@@ -2,15 +2,16 @@ internal import NIOCore
 public import RoostModel
 internal import RoostProtocol
 
-/// Hands what has arrived to the one consumer.
+/// Hands incoming messages to the session's single consumer, which is the task that iterates over them.
 extension RoostSession {
-    /// Messages and changes (which have a `change`) in order, for a single consumer. Asking for the next one
-    /// acknowledges the previous one, so a slow consumer slows the server's deliveries. Ends at `close()`, and throws
-    /// if the session cannot continue.
+    /// The incoming messages and changes (which have a `change`) in order, for a single consumer. Asking for the next
+    /// element acknowledges the previous one, so a slow consumer slows the server's deliveries. The sequence ends at
+    /// `close()`, and throws if the session cannot continue.
     ///
-    /// A message that is deleted or expires while it waits for the consumer comes without its content, and one that is
-    /// edited with its new content. One that the user clears or deletes for themselves does not come at all. A
-    /// streamed answer comes once, when it has ended, so it may come after messages with a higher seq.
+    /// A message that is deleted or expires while it waits for the consumer comes without its content, and a message
+    /// that is edited meanwhile comes with its new content. A message that the user clears or deletes for themselves
+    /// does not come at all. A streamed answer, which is sent in pieces, comes once, when it has ended. So it may come
+    /// after messages with a higher seq.
     public nonisolated var messages: Messages { Messages(session: self) }
 
     public struct Messages: AsyncSequence, Sendable {
@@ -32,13 +33,15 @@ extension RoostSession {
         guard message.originDevice == .reader, message.change == nil, message.details?.stream != nil else {
             return message
         }
-        // An earlier run had its beginning. Without a node's help it has its text and sender all the same.
+        // This streamed answer was rebuilt from its final edit, because an earlier run of the program acknowledged its
+        // beginning. So the whole message is fetched. If that fails, the rebuilt one still has its text and sender.
         let path = "/conversations/\(message.conversation)/messages?seqs=\(message.seq)"
-        let answer = try? await client.call("GET", path, token: token?.token)
-        return answer.flatMap { Message(onlyOneOf: ByteBuffer(bytes: $0.body)) } ?? message
+        let response = try? await client.call("GET", path, token: token?.token)
+        return response.flatMap { Message(onlyOneOf: ByteBuffer(bytes: $0.body)) } ?? message
     }
 
-    /// Asking for a batch says that the one before is stored.
+    /// Returns the next batch of the journal, which is the ordered record of all that happens to the session. Asking
+    /// for a batch confirms that the previous batch is stored.
     func nextBatch() async throws(RoostError) -> SessionJournal.Batch? {
         feed(.stored(journal?.handed ?? 0))
         return try await next {
@@ -62,7 +65,8 @@ extension RoostSession {
             await withTaskCancellationHandler {
                 await withCheckedContinuation { continuation in
                     consumer = continuation
-                    // Cancelled before the continuation was there: the handler found none.
+                    // If the task was cancelled before the continuation was stored, the cancellation handler had
+                    // nothing to resume.
                     if Task.isCancelled { wakeConsumer() }
                 }
             } onCancel: {

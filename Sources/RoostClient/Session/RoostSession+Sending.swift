@@ -2,13 +2,13 @@ public import NIOCore
 public import RoostModel
 public import RoostProtocol
 
-/// Messages and changes, which are resent until they are answered.
+/// Sends messages, and changes such as edits. Each is sent again until a node accepts or refuses it.
 extension RoostSession {
     /// Sends a text, and waits until it is committed.
     /// - Parameters:
-    ///   - thread: the seq of the message in whose thread it is a reply.
-    ///   - poll: the text is its question.
-    /// - Throws: `unsupported` for a reply or a poll if the nodes are older than version 1.2.
+    ///   - thread: the seq of the message in whose thread the new message is a reply.
+    ///   - poll: a poll whose question is the text.
+    /// - Throws: `unsupported` for a reply in a thread or a poll if the nodes are older than version 1.2.
     public func send(
         _ text: String, attachments: [Attachment] = [], to target: SendTarget, thread: UInt64? = nil,
         alsoInMain: Bool = false, poll: Poll? = nil, preview: LinkPreview? = nil
@@ -17,17 +17,20 @@ extension RoostSession {
         var content = ByteBuffer()
         content.writeJSON(string: text)
         var details = MessageDetails(attachments: attachments)
-        (details.thread, details.poll, details.preview) = (ThreadReply(thread, alsoInMain: alsoInMain), poll, preview)
+        details.thread = ThreadReply(thread, alsoInMain: alsoInMain)
+        details.poll = poll
+        details.preview = preview
         return try await submit(content: content, to: target, details: details.isEmpty ? nil : details).accepted()
     }
 
     /// Queues a message without waiting. One caller's messages to one target arrive in order.
     /// - Parameters:
-    ///   - content: one JSON value, passed on byte for byte. Only what no node reads is repaired: half a surrogate
-    ///     pair becomes U+FFFD, and NaN null. What is still not JSON fails with `invalid_json`.
-    ///   - details: the message it replies to, mentions and so on.
-    ///   - id: must be the same when the message is retried.
-    ///   - trace: makes the nodes log what they do with the message.
+    ///   - content: one JSON value, which is passed on byte for byte. Only what nodes cannot read is repaired: half a
+    ///     surrogate pair becomes U+FFFD, and NaN becomes null. Content that is still not JSON fails with
+    ///     `invalid_json`.
+    ///   - details: the message that this one replies to, mentions and so on.
+    ///   - id: the message's id, which must be the same when the message is retried.
+    ///   - trace: a trace context, which makes the nodes log what they do with the message.
     public func submit(
         content: ByteBuffer, type: String = "text", to target: SendTarget, details: MessageDetails? = nil,
         id: MessageID = ClientIDs.message(), trace: TraceParent? = nil
@@ -52,10 +55,12 @@ extension RoostSession {
         return outgoing
     }
 
-    /// Queues an edit, deletion, reaction, pin or vote. Like a message, it is resent until it is answered.
+    /// Queues an edit, deletion, reaction, pin or vote. Like a message, the change is sent again until a node accepts
+    /// or refuses it.
     /// - Parameters:
-    ///   - seq: the message to change.
-    ///   - mentions: for an edit, they replace those of the message. `[]` removes them, and nil keeps them.
+    ///   - seq: the seq of the message to change.
+    ///   - mentions: for an edit, the mentions that replace those of the message. `[]` removes them, and nil keeps
+    ///     them.
     public func submit(
         _ change: ClientChange.Kind, of seq: UInt64, in conversation: ConversationID, mentions: [UserID]? = nil,
         id: MessageID = ClientIDs.message()
@@ -87,17 +92,18 @@ extension RoostSession {
 
     func withdraw(_ id: MessageID) { feed(.withdraw(id)) }
 
-    /// A frame as a user typed it. A message or a change is taken over as by `submit`; anything else goes out as it is,
-    /// once, if there is a connection.
+    /// Sends a frame that is given as JSON text. A message or a change is queued as by `submit`. Any other frame is
+    /// written as it is, once, if there is a connection.
     /// - Parameters:
-    ///   - isUnsent: it is a message that no node can have yet, so it can be withdrawn until it is written.
+    ///   - isUnsent: whether the frame is a message that no node can have yet, so that it can be withdrawn until it is
+    ///     written.
     ///   - chosenAt: when the user made a change, in microseconds of the cluster's time.
-    ///   - cluster: the cluster to which its seqs belong.
+    ///   - cluster: the id of the cluster to which the frame's seqs belong. A restore from a backup changes that id.
     package func submitRaw(_ text: ByteBuffer, isUnsent: Bool = false, chosenAt: Int64? = nil, cluster: String? = nil)
         -> SendTicket?
     {
         func completed(_ given: OutgoingSend) throws(RoostError) -> OutgoingSend {
-            var send: OutgoingSend = given
+            var send = given
             send.isUnsent = isUnsent && !send.isChange
             if send.context == .chosen(at: nil) { send.context = .chosen(at: chosenAt) }
             return cluster == nil || cluster == machine.inbox.clusterID ? send : try send.withoutSeqs()

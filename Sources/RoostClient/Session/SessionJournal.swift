@@ -2,26 +2,26 @@ internal import NIOCore
 internal import RoostModel
 internal import RoostProtocol
 
-/// All that happens to a session, in order and without loss, for a consumer that keeps the conversations. It takes the
-/// place of `messages`.
+/// Records all that happens to a session, in order and without loss. A consumer that stores the conversations, such as
+/// `Messenger`, reads this journal instead of `RoostSession.messages`.
 struct SessionJournal: Sendable {
     enum Item: Sendable {
         case frame(ByteBuffer)
-        /// What the cluster offers, as a welcome has told it.
+        /// The features that the cluster offers, according to the `welcome` frame that begins a connection.
         case features([String])
         case notice(SessionNotice)
         case presence(UserPresence)
-        /// A node has answered a subscription. It watches these users, except those whom it has refused. The users are nil if
-        /// a newer subscription is on its way.
+        /// A node has responded to a subscription to presence. It watches the listed users, except the refused ones.
+        /// The list is nil if a newer subscription is on its way.
         case subscribed([UserID]?, refused: [UserID])
         case accountEnded(AccountEnd)
-        /// With the frame of the operation.
+        /// A node has accepted or refused a message or a change. The buffer holds that operation's frame.
         case answer(MessageID, ByteBuffer?, Result<Accepted, RoostError>)
     }
 
     struct Batch: Sendable {
         var items: [Item]
-        /// Holds once the batches before this one are stored.
+        /// Where a new session may start. This is valid once the batches before this one are stored.
         var resumePoint: SessionStart
         var cluster: String?
         var clusterTime: Int64?
@@ -29,14 +29,15 @@ struct SessionJournal: Sendable {
         var isLimited: Bool = false
     }
 
-    /// With so many waiting, the connection is closed. Signals have no window, so nothing else would bound them.
+    /// Whether so many items are waiting that the connection must be closed. Signals such as typing have no flow
+    /// control, so nothing else would limit their number.
     var isFull: Bool { items.count > 65_536 }
 
     var items: [Item] = []
     var operations: [MessageID: ByteBuffer] = [:]
-    /// How many deliveries the batches so far have had.
+    /// How many deliveries, which the device must acknowledge, were in the batches handed over so far.
     var handed: UInt64 = 0
-    /// Of a welcome among `items`.
+    /// The URLs of the cluster's nodes, if a `welcome` frame has arrived since the last batch.
     var nodes: [String]?
 
     mutating func add(_ frame: ByteBuffer, _ events: [ConnectionMachine.Event], watched: PresenceSubscription) {
@@ -55,7 +56,7 @@ struct SessionJournal: Sendable {
         }
     }
 
-    /// The cluster was restored.
+    /// Drops the waiting frames, because the cluster was restored from a backup and their seqs are no longer valid.
     mutating func forgetSeqs() {
         items.removeAll { if case .frame = $0 { true } else { false } }
     }

@@ -1,12 +1,14 @@
 internal import RoostModel
 
-/// Finds the sends that errors without an id answer. A node refuses at once and takes its time to accept, so the order
-/// of the answers says nothing: the refused sends are those that are left over.
+/// Works out which sends were refused when a node's errors name no message id. A node refuses at once but takes time to
+/// accept, so the order of its results says nothing. The refused sends are those that are left when all others have
+/// their result.
 struct Suspects: Sendable {
-    /// How long a send may still be accepted after an error that a signal may have caused, in milliseconds.
+    /// How long to wait for the sends' own results after an error, in milliseconds. The error may have been caused by a
+    /// signal, such as typing, and not by any send.
     private static let grace: UInt64 = 5_000
 
-    /// In flight when such an error came, and not answered since.
+    /// The sends that were in flight when an error without an id arrived, and have had no result since.
     private var unanswered: [MessageID] = []
     private var errors: [RoostError] = []
     private var notBefore: UInt64 = 0
@@ -23,7 +25,8 @@ struct Suspects: Sendable {
         if unanswered.isEmpty { errors = [] }
     }
 
-    /// When `blamed` has some, unless an answer comes first.
+    /// The time from which `blamed` returns sends, unless their results arrive first. It is nil while there are fewer
+    /// errors than suspected sends, or no suspected sends.
     var due: UInt64? { !unanswered.isEmpty && unanswered.count <= errors.count ? notBefore : nil }
 
     func blamed(now: UInt64) -> [(MessageID, RoostError)] {

@@ -3,6 +3,7 @@ internal import RoostModel
 internal import RoostProtocol
 
 extension ChatState {
+    /// The fields of all kinds of frames that `receive(frame:)` handles.
     private struct Envelope: Decodable {
         struct Mark: Decodable {
             var user: UserID
@@ -35,7 +36,7 @@ extension ChatState {
         }
     }
 
-    /// The `message` of an `updated` frame, which has only a few fields if it is hidden.
+    /// The `message` of an `updated` frame. It has only a few fields if the message is hidden from the user.
     private struct Update: Decodable {
         let copy: MessageRecord
 
@@ -52,7 +53,7 @@ extension ChatState {
         }
     }
 
-    /// Takes a frame of a node. What is unknown is passed over.
+    /// Applies a frame from a node. Unknown frames and fields are ignored.
     mutating func receive(frame text: ByteBuffer) throws {
         let frame = try APICoding.value(Envelope.self, of: text)
         switch (frame.op, frame.id) {
@@ -81,11 +82,13 @@ extension ChatState {
             typing[id] = frame.users
             effects.changed.insert(id)
         case ("receipts", let id?):
-            // Ticks are worked out from the marks of all members.
+            // The delivery status of the user's last message is worked out from the marks of all members. A lean row of
+            // the list has no other members, so the whole conversation is fetched.
             if frame.marks != nil, let known = conversations[id], known.isLeanRow, known.lastMessage?.sender == me {
                 effects.toFetch.insert(id)
             }
-            // The tick of a lean row no longer holds if a member has been enabled.
+            // A lean row may state that status itself, ignoring disabled members. The status no longer holds if such a
+            // member has been enabled.
             if frame.marks != nil, conversations[id]?.hasRowTick == true { effects.toFetch.insert(id) }
             for mark in frame.marks ?? [] {
                 update(id) {

@@ -1,20 +1,22 @@
 internal import RoostModel
 
-/// Decides what becomes of operations that change or answer a message without a seq. Such an operation names the message
-/// as its `target`, and waits on the device. docs/internals/sdk-behaviour.md has the rules.
+/// Decides what becomes of operations that change or reply to a message that has no seq yet, because no node has
+/// accepted it. Such an operation names the message as its `target`, and waits on the device.
+/// docs/internals/sdk-behaviour.md has the rules.
 extension ChatState {
     static let notSent: RoostError = RoostError(.unknownMessage, "the message that this refers to was not sent")
 
     func pendingRecord(_ id: MessageID) -> PendingRecord? { pending.first { $0.operation.id == id } }
 
-    /// The operations that wait for neither a file nor another message, in order. A reply that waits holds back the later
-    /// messages of its conversation, so that they keep their order, unless it waits for an upload.
+    /// The operations that are ready to be sent, in order, because they wait for neither a file nor another message. A
+    /// reply that waits for its target holds back the later messages of its conversation, so that they keep their
+    /// order. A reply whose target is still uploading does not.
     var writable: [PendingRecord] {
         var uploading: Set<MessageID> = []
         var held: Set<ConversationID> = []
         var found: [PendingRecord] = []
         for record in pending where record.refusal == nil {
-            let operation: OperationRecord = record.operation
+            let operation = record.operation
             if !record.uploads.isEmpty || record.target.map(uploading.contains) == true {
                 uploading.insert(operation.id)
             } else if record.target != nil {
@@ -31,10 +33,10 @@ extension ChatState {
         pending.filter { ["edit", "delete"].contains($0.operation.op) }.compactMap(\.target)
     }
 
-    /// There is a connection. Removes the mark from the unsent messages that can be written, and returns their ids.
-    /// They may be written once that is stored.
+    /// Clears `isUnsent` on the messages that are ready to be sent, and returns their ids. Call this while there is a
+    /// connection. The messages may be sent once that change is stored.
     mutating func release() -> [MessageID] {
-        let released: [PendingRecord] = writable.filter { $0.isUnsent == true }
+        let released = writable.filter { $0.isUnsent == true }
         for var record in released {
             record.isUnsent = nil
             keep(record)
@@ -42,7 +44,7 @@ extension ChatState {
         return released.map(\.operation.id)
     }
 
-    /// The session has given back a message that no node can have.
+    /// Marks a message as unsent again, because the session has given it back before any node could have it.
     mutating func withdrawn(_ id: MessageID) {
         guard var record = pendingRecord(id) else { return }
         record.isUnsent = true
@@ -58,18 +60,19 @@ extension ChatState {
         }
     }
 
-    /// Settles the operations that need not wait for a node. Each may decide the fate of others, so it begins anew.
+    /// Resolves the waiting operations that can be decided without a node. Each of them may affect others, so the loop
+    /// starts over after every change.
     mutating func settle() {
         var place = 0
         while place < pending.count { place = settle(pending[place]) ? 0 : place + 1 }
     }
 
-    /// Returns whether anything has changed.
+    /// Resolves one waiting operation if possible, and returns whether anything has changed.
     private mutating func settle(_ waiting: PendingRecord) -> Bool {
         guard let id = waiting.target else { return false }
-        let operation: OperationRecord = waiting.operation
+        let operation = waiting.operation
         guard var target = pendingRecord(id) else {
-            var plain: PendingRecord = waiting
+            var plain = waiting
             plain.target = nil
             if operation.isSend { keep(plain) } else { forget(operation.id) }
             return true

@@ -1,7 +1,8 @@
 internal import Foundation
 internal import RoostModel
 
-/// What an app sees of the state: people have names, and what the user did is in it before it is accepted.
+/// Builds the values that an app shows. They have people's names filled in, and include what the user has done even
+/// before a node has accepted that.
 extension ChatState {
     func person(_ id: UserID) -> ChatUser {
         let known = people[id]
@@ -13,12 +14,14 @@ extension ChatState {
             isDisabled: known?.disabled == true, isGuest: known?.guest == true)
     }
 
-    /// Those that are loaded, then those that are on their way.
+    /// Returns the entries of an open chat or thread: first the loaded ones, then the user's messages that are not
+    /// accepted yet.
     func entries(in id: ConversationID, thread root: UInt64? = nil) -> [ChatEntry] {
         guard let timeline = self[id, root] else { return [] }
-        let others: [PersonRecord] = receivers(in: id)
-        // In the main line an expired root stays as a placeholder, so that its replies can be reached.
-        let shown: [MessageRecord] = timeline.messages.filter {
+        let others = receivers(in: id)
+        // In the main line (the messages outside threads), a thread's expired root stays as a placeholder, so that its
+        // replies can be reached.
+        let shown = timeline.messages.filter {
             let isKeptAsRoot = timeline.line == .main && $0.isShownAsRoot && $0.replies?.count ?? 0 > 0
             return timeline.line.has($0) && (isThere($0) || isKeptAsRoot)
         }
@@ -26,9 +29,10 @@ extension ChatState {
             record.event.map { .event(ChatEvent($0, naming: person)) } ?? .message(message(record, among: others))
         }
         guard !timeline.hasNewer else { return loaded }
-        // History may have a message before its answer has come.
+        // A page of history may contain the user's message before its acceptance has arrived, so duplicates are removed
+        // below.
         let unsent = unsent(in: id).filter {
-            // A reply that has failed stands in the main line too, because its thread may not open any more.
+            // A reply that has failed is shown in the main line too, because its thread may no longer open.
             timeline.line.has($0) || root == nil && $0.delivery != .sending
         }
         let known = unsent.isEmpty ? [] : Set(timeline.messages.filter { $0.sender == me }.map(\.id))
@@ -48,7 +52,7 @@ extension ChatState {
         let last = unsent(in: id).last { $0.delivery == .sending || $0.sentAt > told?.sentAt ?? .distantPast } ?? told
         let names = others.isEmpty ? person(me).name : others.prefix(5).map(\.name).joined(separator: ", ")
         let role = record.hasLeft ? nil : members.first { $0.id == me }?.role ?? .member
-        let isPeerGone: Bool = peer.map { $0.isDeleted || $0.isDisabled } ?? false
+        let isPeerGone = peer.map { $0.isDeleted || $0.isDisabled } ?? false
         let mayPost = role != nil && (type != .channel || role != .member) && !isPeerGone
         let created = record.createdAt.flatMap { try? Date($0.prefix(19) + "Z", strategy: .iso8601) }
         let activeAt: Date? = [last?.sentAt, record.activeAt.map(Date.init(timeIntervalSince1970:))]
@@ -61,7 +65,7 @@ extension ChatState {
             description: record.description, peer: peer,
             members: members, memberCount: record.memberCount ?? 0, role: role, lastMessage: last,
             activeAt: activeAt ?? created ?? .distantPast,
-            // Nodes take no read marks from former members.
+            // Nodes accept no read marks from former members, so everything counts as read for them.
             readSeq: record.hasLeft ? record.lastSeq : record.shownReadSeq, clearedTo: record.clearedTo,
             unread: record.shownUnread, mentions: min(record.mentions ?? 0, record.shownUnread),
             threadUnread: record.hasLeft ? 0 : record.threadUnread ?? 0,
@@ -86,28 +90,29 @@ extension ChatState {
         message.isShown && !message.hasExpired(at: now)
     }
 
-    /// The other members, with `disabled` as their latest profiles have it. Nobody knows the marks of more than 100.
+    /// Returns the other members, with `disabled` taken from their latest profiles. The result is empty for more than
+    /// 100 members, because nodes do not send that many members' delivery and read marks.
     func receivers(in id: ConversationID) -> [PersonRecord] {
         guard let record = conversations[id], record.memberCount ?? 0 <= 100 else { return [] }
-        var others: [PersonRecord] = (record.members ?? []).filter { $0.id != me }
+        var others = (record.members ?? []).filter { $0.id != me }
         for place in others.indices {
-            let profile: PersonRecord? = people[others[place].id]
+            let profile = people[others[place].id]
             others[place].disabled = profile?.disabled
         }
         return others
     }
 
-    /// What is true of all other members to whom the user's message was sent. Disabled members count only if nobody
-    /// else does.
+    /// Returns the delivery status that the user's message has reached for all other members to whom it was sent.
+    /// Disabled members count only if there are no others.
     private func delivery(of message: MessageRecord, among others: [PersonRecord]) -> ChatMessage.Delivery {
-        let seq: UInt64 = message.seq
-        let hasActive: Bool = others.contains { $0.wasSent(seq) && $0.disabled != true }
+        let seq = message.seq
+        let hasActive = others.contains { $0.wasSent(seq) && $0.disabled != true }
         let receivers = others.lazy.filter { $0.wasSent(seq) && !(hasActive && $0.disabled == true) }
-        let row: ConversationRecord? = conversations[message.conversation]
+        let row = conversations[message.conversation]
         if row?.readByAll == seq { return message.isInMain ? .read : .delivered }
         let least: ChatMessage.Delivery = row?.deliveredToAll == seq ? .delivered : .sent
         if receivers.isEmpty { return least }
-        // The marks of others say nothing about threads.
+        // Other members' read marks do not cover threads, so a reply in a thread is at most `delivered`.
         if message.isInMain, receivers.allSatisfy({ seq <= $0.readSeq ?? 0 }) { return .read }
         return receivers.allSatisfy { seq <= max($0.deliveredSeq ?? 0, $0.readSeq ?? 0) } ? .delivered : least
     }
@@ -121,7 +126,7 @@ extension ChatState {
     }
 
     private func unsent(in id: ConversationID) -> [ChatMessage] {
-        let changes: [PendingRecord] = pending.filter { $0.target != nil && !$0.operation.isSend }
+        let changes = pending.filter { $0.target != nil && !$0.operation.isSend }
         var quotes: [MessageID: ChatMessage.Quote] = [:]
         return pending.filter { $0.operation.isSend && $0.operation.conversation == id }.compactMap { each in
             let error = each.refusal.map { RoostError(.init(rawValue: $0.code), $0.detail) }
@@ -144,7 +149,7 @@ extension ChatState {
             record.streaming == true
             ? .open : record.interrupted == true ? .interrupted : record.done == true ? .done : nil
         let grown = stream == .open ? growing[MessagePlace(record.conversation, record.seq)] : nil
-        // The end of this answer will not come.
+        // The user gets no more changes from this conversation, so the end of this streamed answer will not arrive.
         if stream == .open, isCutOff(from: record.conversation) { stream = .interrupted }
         let timeline = timelines[record.conversation]
         var progress: Double?

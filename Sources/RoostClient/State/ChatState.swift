@@ -1,28 +1,30 @@
 internal import RoostModel
 
-/// All that a device knows of its user's conversations. No I/O and no clock: the shell sets `now`, tells what has
-/// happened, and then takes `effects`. The same news twice does no harm.
+/// All that a device knows of its user's conversations. This type does no I/O and reads no clock: `Messenger` sets
+/// `now`, reports what has happened, and then carries out `effects`. Reporting the same thing twice does no harm.
 struct ChatState: Sendable {
+    /// What the messenger has to do after a change of the state.
     struct Effects {
         var writes: [StoreWrite] = []
-        /// These have to be drawn again.
+        /// The conversations that have to be drawn again.
         var changed: Set<ConversationID> = []
-        /// Only a node knows how these are now.
+        /// The conversations that have to be fetched from a node.
         var toFetch: Set<ConversationID> = []
-        /// The loaded messages of these are out of date.
+        /// The conversations whose loaded messages are out of date.
         var toReload: Set<ConversationID> = []
-        /// These of them stand for a backlog that the app has asked to be spared.
+        /// The conversations in `toReload` whose backlog a node has skipped at the app's request. Their messages are
+        /// not fetched until the chat is opened.
         var spared: Set<ConversationID> = []
-        /// Their members or marks may have changed.
+        /// The conversations whose members, or whose members' read marks, may have changed.
         var memberNews: Set<ConversationID> = []
-        /// Only a node knows how the threads of these are now.
+        /// The conversations whose threads have to be fetched from a node.
         var threadNews: Set<ConversationID> = []
     }
 
     let me: UserID
-    /// The app wants the conversations' events among their messages.
+    /// Whether the app wants events, such as somebody joining, among the messages.
     let hasEvents: Bool
-    /// The app shows replies in their threads, and not among the other messages.
+    /// Whether the app shows replies in their threads, and not among the other messages.
     let hasThreads: Bool
     /// The cluster's time, in UNIX seconds.
     var now = 0.0
@@ -30,33 +32,36 @@ struct ChatState: Sendable {
     /// The account's notification level.
     var notify: NotifyLevel
     private(set) var conversations: [ConversationID: ConversationRecord] = [:]
-    /// Of the chats that are open.
+    /// The loaded messages of each open chat.
     var timelines: [ConversationID: Timeline] = [:]
-    /// In the order in which the user acted.
+    /// The user's operations that no node has accepted yet, in the order in which the user acted.
     private(set) var pending: [PendingRecord] = []
     private(set) var people: [UserID: PersonRecord] = [:]
     var presence: [UserID: UserPresence] = [:]
     /// The users of the last presence subscription whom a node has refused.
     var refusedUsers: Set<UserID> = []
     var typing: [ConversationID: [UserID]] = [:]
-    /// Whom the user has blocked, once a node has told it.
+    /// The users whom this user has blocked. The set is empty until a node has sent it.
     private(set) var blocked: Set<UserID> = []
-    /// How much is sent of the file that is being uploaded.
+    /// How many bytes have been sent of the file that is being uploaded, and the message that the file belongs to.
     private(set) var upload: (message: MessageID, bytes: Int)?
     private(set) var growing = GrowingTexts()
-    /// Whether nodes send new copies of what changes. It is nil until a welcome has told it.
+    /// Whether nodes send a new copy of each message or conversation that changes. The value is nil until a
+    /// connection's `welcome` frame has said so.
     var offersState: Bool?
-    /// The messages to fetch, because nodes send no new copies.
+    /// The seqs of changed messages that have to be fetched, because the nodes send no new copies.
     var outdated: [ConversationID: Set<UInt64>] = [:]
-    /// Counts the reloads of each conversation. A page that was asked for before the last one is out of date.
+    /// Counts the calls of `reload` for each conversation. A page that was requested before the last reload is out of
+    /// date.
     private(set) var reloads: [ConversationID: Int] = [:]
     private var remembered = RememberedCopies()
-    /// The application may still hold these messages with seqs from before a restore.
+    /// The messages that were loaded when the cluster was restored from a backup. The app may still hold them with seqs
+    /// that are no longer valid.
     private(set) var heldAtRestore: Set<MessageID> = []
-    /// The copies that say that the user has left a conversation which this device does not know yet.
+    /// Records that say that the user has left a conversation which this device does not know yet.
     private var leftUnknown: [ConversationID: ConversationRecord] = [:]
 
-    /// What a chat shows, and what its read mark covers.
+    /// Which messages a chat shows and its read mark covers: all, or only those outside threads.
     var line: MessageLine { hasThreads ? .main : .all }
 
     init(me: UserID, stored: ChatStore.Contents = .init(), hasEvents: Bool = false, hasThreads: Bool = false) {
@@ -68,14 +73,19 @@ struct ChatState: Sendable {
         for person in stored.people { people[person.id] = person }
         pending = stored.pending.sorted { $0.place < $1.place }
         effects.changed = Set(conversations.keys)
-        // In a store of version 1.2 or earlier, `read_seq` may be a mark that no node has.
+        // In a store of version 1.2 or earlier, `read_seq` may be a read mark that no node has received. It becomes the
+        // device's own mark, so that it is sent again.
         for old in stored.conversations where old.revision == nil {
             let mark = OwnReadMark(seq: old.readSeq, unseen: old.unread ?? 0, countedTo: old.lastSeq)
-            update(old.id) { ($0.revision, $0.ownMark) = (0, mark.seq > 0 ? mark : nil) }
+            update(old.id) {
+                $0.revision = 0
+                $0.ownMark = mark.seq > 0 ? mark : nil
+            }
         }
     }
 
-    /// Messages that were read somewhere, as they are by now. Cleared ones are left out.
+    /// Brings messages from the store or from a node up to date with newer copies and with expiry. Messages that the
+    /// user has cleared are left out.
     func upToDate(_ messages: [MessageRecord]) -> [MessageRecord] {
         let wanted = messages.filter { hasEvents || $0.event == nil }
         return wanted.filter { $0.seq > conversations[$0.conversation]?.clearedTo ?? 0 }.map {
@@ -89,7 +99,7 @@ struct ChatState: Sendable {
         return known.hasLeft || known.type == "direct" && known.members?.contains { blocked.contains($0.id) } == true
     }
 
-    /// The seqs that an open chat or thread has to ask for.
+    /// Returns the seqs of the messages that an open chat or thread still has to fetch.
     func missing(in id: ConversationID, thread root: UInt64? = nil) -> [UInt64] {
         self[id, root]?.missing(at: now, needsRevisions: offersState == true) ?? []
     }
@@ -100,7 +110,7 @@ struct ChatState: Sendable {
         if exchange(&blocked, with: users) != users { effects.changed.formUnion(conversations.keys) }
     }
 
-    /// A message that has just been sent, or that the session brings again.
+    /// Adds a message that has just been sent, or that the session delivers again.
     mutating func receive(_ told: MessageRecord) {
         let id = told.conversation
         guard let message = receive(copy: told) else { return }
@@ -110,9 +120,10 @@ struct ChatState: Sendable {
         if !message.isPlain || message.mentions.names(me) { fetchUnlessTold([message.thread], in: id) }
         guard let known = conversations[id] else { return reach(message.seq, in: id) }
         let isAcceptance = told.revision == 0
-        // An acceptance may overtake the messages of others, which have yet to be counted.
+        // The acceptance of the user's own message may arrive before earlier messages of others, which have yet to be
+        // counted.
         if isAcceptance, !message.isPlain { return }
-        // If they have overtaken it, no frame will say what it has left unread.
+        // If later messages have arrived before the acceptance, no frame will say which messages are still unread.
         if isAcceptance, message.seq > known.readSeq, message.seq <= known.lastSeq { effects.toFetch.insert(id) }
         update(id) { [me] in
             $0.count(message, me: me)
@@ -120,14 +131,15 @@ struct ChatState: Sendable {
         }
     }
 
-    /// Replaces the older copies of a message wherever they are held. Returns the newest, unless it is cleared.
+    /// Replaces the older copies of a message wherever they are held. Returns the newest copy, or nil if the user has
+    /// cleared the message.
     @discardableResult
     mutating func receive(copy told: MessageRecord) -> MessageRecord? {
         guard let copy = upToDate([told]).first else { return nil }
         remembered.remember(copy)
         replace(with: [copy], in: copy.conversation)
-        // Without its root, only a node can count the replies of an open thread.
-        let root: UInt64 = copy.thread ?? copy.seq
+        // If the device lacks the root of an open thread, only a node can count the thread's replies.
+        let root = copy.thread ?? copy.seq
         if let open = self[copy.conversation, root], open.lookUp(root)?.isShownAsRoot != true {
             effects.threadNews.insert(copy.conversation)
         }
@@ -153,7 +165,7 @@ struct ChatState: Sendable {
         update(place.conversation) { if $0.ownMark?.openAnswer == place.seq { $0.releaseMark() } }
     }
 
-    /// The session has brought the event with this seq.
+    /// Notes that the session has delivered the message or change with this seq.
     mutating func reach(_ seq: UInt64, in id: ConversationID) {
         if conversations[id] == nil { effects.toFetch.insert(id) }
         update(id) { $0.lastSeq = max($0.lastSeq, seq) }
@@ -179,7 +191,7 @@ struct ChatState: Sendable {
         guard !told.isDeleted else { return drop(deleted: id) }
         guard known != nil || told.type != nil else { return leftUnknown[id] = told }
         for member in told.members ?? [] { learn(member) }
-        var next: ConversationRecord = known ?? told
+        var next = known ?? told
         next.uncountExpired(at: now)
         next.take(told)
         if let left = leftUnknown.removeValue(forKey: id), left.revision ?? 0 > told.revision ?? 0 { next.take(left) }
@@ -202,7 +214,7 @@ struct ChatState: Sendable {
         effects.changed.insert(place.conversation)
     }
 
-    /// Takes messages from history. Returns them as they are by now, oldest first.
+    /// Takes in messages from a page of history. Returns them brought up to date, oldest first.
     mutating func loaded(_ messages: [MessageRecord], in id: ConversationID) -> [MessageRecord] {
         let page = upToDate(messages).sorted { $0.seq < $1.seq }
         replace(with: page, in: id)
@@ -225,13 +237,15 @@ struct ChatState: Sendable {
 
     private mutating func drop(deleted id: ConversationID) {
         let marker = ConversationRecord(deleted: id)
-        (conversations[id], leftUnknown[id], typing[id]) = (marker, nil, nil)
+        conversations[id] = marker
+        leftUnknown[id] = nil
+        typing[id] = nil
         effects.writes.append(.conversation(marker))
         remove(0...marker.clearedTo, in: id)
         for each in pending where each.operation.conversation == id { forget(each.operation.id) }
     }
 
-    /// Without a placeholder.
+    /// Removes messages without leaving placeholders for them.
     mutating func remove(_ seqs: ClosedRange<UInt64>, in id: ConversationID) {
         timelines[id]?.remove(seqs)
         growing.remove(seqs, in: id)
@@ -253,14 +267,17 @@ struct ChatState: Sendable {
         }
     }
 
-    /// The cluster was restored, so known seqs may now belong to other messages, and profiles may be older again.
+    /// Forgets what the device knows, because the cluster was restored from a backup. Known seqs may now belong to
+    /// other messages, and profiles may be older again.
     mutating func restored() {
         effects.changed.formUnion(conversations.keys)
         effects.toReload.formUnion(timelines.keys)
         effects.writes.append(.forgetConversations)
         heldAtRestore = Set(
             (timelines.values.flatMap(\.all) + conversations.values.compactMap(\.lastMessage)).map(\.id))
-        (conversations, remembered, growing) = ([:], RememberedCopies(), GrowingTexts())
+        conversations = [:]
+        remembered = RememberedCopies()
+        growing = GrowingTexts()
         leftUnknown = [:]
         outdated = [:]
         timelines = timelines.mapValues(\.emptied)
@@ -276,7 +293,8 @@ struct ChatState: Sendable {
         blocked = []
     }
 
-    /// Changes of the conversation's messages were withheld. An open chat keeps its messages until it has new ones.
+    /// Drops a conversation's stored messages, because the device has not received all their changes. An open chat
+    /// keeps its messages until it has loaded new ones.
     mutating func reload(_ id: ConversationID) {
         let all: ClosedRange<UInt64> = 0...Message.seqs.upperBound
         reloads[id, default: 0] += 1
@@ -302,7 +320,7 @@ struct ChatState: Sendable {
         effects.changed.insert(operation.conversation)
     }
 
-    /// Adds it, or replaces the one with its id.
+    /// Adds a pending operation, or replaces the one with the same id.
     mutating func keep(_ record: PendingRecord) {
         pending.removeAll { $0.operation.id == record.operation.id }
         pending.insert(record, at: pending.firstIndex { $0.place > record.place } ?? pending.count)
@@ -327,7 +345,7 @@ struct ChatState: Sendable {
     }
 
     private mutating func accepted(_ operation: OperationRecord, of place: MessagePlace, seq: UInt64, sentAt: Double) {
-        let id: ConversationID = place.conversation
+        let id = place.conversation
         let hasRevisions = offersState == true
         func show(_ copy: MessageRecord) -> MessageRecord {
             copy.showing(operation, acceptedAs: seq, at: sentAt, hasRevisions: hasRevisions)
@@ -344,7 +362,8 @@ struct ChatState: Sendable {
         fetchUnlessTold([place.seq, operation.thread], in: id)
     }
 
-    /// A message stays, for the user to see it. Anything else is as if it had not been done.
+    /// Handles a node's refusal of an operation. A refused message stays, so that the user sees that it failed. Any
+    /// other operation is undone.
     mutating func refused(_ id: MessageID, _ error: RoostError) {
         guard var record = pending.first(where: { $0.operation.id == id }), record.operation.isSend else {
             return forget(id)

@@ -1,6 +1,7 @@
 internal import RoostModel
 
-/// A user as nodes spell one. In a list of members it has a role and marks.
+/// A user in the JSON form that nodes send. In a list of members, the record also has a role, and *marks*: the seqs up
+/// to which messages were delivered to the member and read by them.
 struct PersonRecord: Codable, Equatable, Sendable {
     var id: UserID
     var username: String?
@@ -18,7 +19,7 @@ struct PersonRecord: Codable, Equatable, Sendable {
     var disabled: Bool?
     var guest: Bool?
 
-    /// Seqs that were not sent to a member. Both ends are included.
+    /// A range of seqs that were not sent to a member. Both ends are included.
     struct Missed: Codable, Equatable, Sendable {
         var from: UInt64
         var to: UInt64
@@ -32,8 +33,8 @@ struct PersonRecord: Codable, Equatable, Sendable {
     }
 }
 
-/// A conversation as nodes spell it, with what a device has to remember beside that. Of one that the user has left,
-/// nodes tell only the id and the user's own settings.
+/// A conversation in the JSON form that nodes send, plus the fields that only the device keeps. For a conversation that
+/// the user has left, nodes send only the id and the user's own settings.
 struct ConversationRecord: Codable, Equatable, Sendable {
     var id: ConversationID
     var type: String?
@@ -55,35 +56,40 @@ struct ConversationRecord: Codable, Equatable, Sendable {
     var left: Bool?
     var deleted: Bool?
     var lastMessage: MessageRecord?
-    /// Its place in the list.
+    /// The time of the latest activity, by which the list of conversations is sorted.
     var activeAt: Double?
     @OrZero var lastSeq: UInt64 = 0
     @OrZero var readSeq: UInt64 = 0
     @OrZero var clearedTo: UInt64 = 0
-    /// Nil while a node cannot look it up.
+    /// The number of unread messages. It is nil in a copy from a node that could not look up the counts.
     var unread: Int?
     var mentions: Int?
-    /// Nil until a node of version 1.2 or later has described it.
+    /// The number of unread replies in followed threads. It is nil until a node of version 1.2 or later has sent the
+    /// conversation.
     var threadUnread: Int?
     var threadMentions: Int?
     var totalUnread: Int?
-    /// The part of `totalUnread` that counts under the level `mentions`.
+    /// The part of `totalUnread` that counts under the notification level `mentions`.
     var priorityUnread: Int?
     var notify: String?
     var scheduled: ScheduledSummary?
-    /// Nil in the copies of nodes before version 1.3, and in what an earlier version of this library has stored.
+    /// Orders the copies of this conversation. It is nil in copies from nodes before version 1.3, and in those that an
+    /// earlier version of this library has stored.
     var revision: UInt64?
     /// The revision of the last copy that had `members`.
     @OrZero var membersRevision: UInt64 = 0
-    /// In a lean row: the seq of the user's last message, if all other members have read it, or have received it.
+    /// The seq of the user's last message, if all other members have read it or received it, respectively. Nodes send
+    /// these only in a lean row, which lacks the members' marks (see `isLeanRow`).
     var readByAll: UInt64?, deliveredToAll: UInt64?
     var ownMark: OwnReadMark?
-    /// How far the user has read, also where the read mark had to stay behind.
+    /// How far the user has read. This may be beyond the read mark, which stays before a message that is still being
+    /// streamed.
     @OrZero var seenTo: UInt64 = 0
-    /// The `readSeq` that the user's own message has set while earlier ones were unread. A node may not agree.
+    /// The `readSeq` that the device assumed when the user sent a message while earlier ones were unread. A node may
+    /// not agree.
     var presumedReadSeq: UInt64?
     var threadMarks: [WaitingMark]?
-    /// The unread messages that the device knows to expire.
+    /// The unread messages that are known to have an expiry time.
     var expiring: [ExpiringMessage]?
 
     private enum CodingKeys: String, CodingKey {
@@ -99,7 +105,7 @@ struct ConversationRecord: Codable, Equatable, Sendable {
         case priorityUnread = "priority_unread", notify, scheduled
     }
 
-    /// It has only the user's own membership.
+    /// Whether this is a lean row: a short form for lists, whose `members` has only the user's own membership.
     var isLeanRow: Bool { name != nil && members?.count == 1 && memberCount ?? 0 > 1 }
     var hasRowTick: Bool { readByAll != nil || deliveredToAll != nil }
     var hasLeft: Bool { left == true }
@@ -108,12 +114,14 @@ struct ConversationRecord: Codable, Equatable, Sendable {
             .min()
     }
 
-    /// Keeps the copy with the higher revision, or else the later one. A copy without a revision is always taken.
+    /// Merges in a copy from a node. The higher revision wins, and of equal revisions the copy that arrived later. A
+    /// copy without a revision always wins.
     mutating func take(_ told: Self) {
         clearedTo = max(clearedTo, told.clearedTo)
-        var marks: [PersonRecord] = told.members ?? []
+        var marks = told.members ?? []
         if told.isLeanRow, let own = marks.first, told.revision ?? .max >= membersRevision {
-            // The other members stay until their chat is opened, so that it has names and ticks without a connection too.
+            // The other members stay until the chat is opened, so that the chat can show names and delivery status
+            // without a connection too.
             if let place = members?.firstIndex(where: { $0.id == own.id }) {
                 members?[place].role = own.role
             } else {
@@ -126,35 +134,55 @@ struct ConversationRecord: Codable, Equatable, Sendable {
         for member in marks { mark(member) }
         guard told.revision ?? .max >= revision ?? 0 else { return }
         revision = told.revision ?? revision ?? 0
-        (mutedUntil, archived, pinned, left) = (told.mutedUntil, told.archived, told.pinned, told.left)
+        mutedUntil = told.mutedUntil
+        archived = told.archived
+        pinned = told.pinned
+        left = told.left
         notify = told.notify
-        // A copy without counts may lack this too.
+        // A copy without unread counts may lack `scheduled` too, although there are scheduled messages.
         if told.scheduled != nil || told.unread != nil || told.hasLeft { scheduled = told.scheduled }
         guard told.type != nil else { return }
-        (type, name, avatar, description, ttl) = (told.type, told.name, told.avatar, told.description, told.ttl)
-        (visibility, history) = (told.visibility, told.history)
-        (slowSeconds, membersAdd) = (told.slowSeconds, told.membersAdd)
-        (createdAt, memberCount, silencedUntil) = (told.createdAt, told.memberCount, told.silencedUntil)
+        type = told.type
+        name = told.name
+        avatar = told.avatar
+        description = told.description
+        ttl = told.ttl
+        visibility = told.visibility
+        history = told.history
+        slowSeconds = told.slowSeconds
+        membersAdd = told.membersAdd
+        createdAt = told.createdAt
+        memberCount = told.memberCount
+        silencedUntil = told.silencedUntil
         guard told.unread != nil else { return }
-        (lastSeq, lastMessage, activeAt, readSeq) = (told.lastSeq, told.lastMessage, told.activeAt, told.readSeq)
-        (unread, mentions, totalUnread) = (told.unread, told.mentions, told.totalUnread)
-        (threadUnread, threadMentions, priorityUnread) = (told.threadUnread, told.threadMentions, told.priorityUnread)
-        // A lean row's ticks fall back when a member is enabled. A full copy has the members' marks in their place.
+        lastSeq = told.lastSeq
+        lastMessage = told.lastMessage
+        activeAt = told.activeAt
+        readSeq = told.readSeq
+        unread = told.unread
+        mentions = told.mentions
+        totalUnread = told.totalUnread
+        threadUnread = told.threadUnread
+        threadMentions = told.threadMentions
+        priorityUnread = told.priorityUnread
+        // A lean row's delivery status can fall back when a disabled member is enabled, so it is replaced and not
+        // merged. A full copy has the members' marks instead.
         readByAll = told.readByAll ?? (told.members == nil ? readByAll : nil)
         deliveredToAll = told.deliveredToAll ?? (told.members == nil ? deliveredToAll : nil)
         forgetMarkIfReached()
     }
 
-    /// Changes the conversation's own copy of a message, if it has one.
+    /// Changes `lastMessage`, if that is the message with this seq.
     mutating func update(_ seq: UInt64, _ change: (MessageRecord) -> MessageRecord) {
         if let last = lastMessage, last.seq == seq { lastMessage = change(last) }
     }
 
-    /// Raises a member's marks. In a direct conversation, the seqs that they have missed come with these.
+    /// Raises a member's delivery and read marks. In a direct conversation, the marks come with the seqs that the
+    /// member has missed.
     mutating func mark(_ told: PersonRecord) {
         guard let place = members?.firstIndex(where: { $0.id == told.id }), let known = members?[place] else { return }
-        let delivered: UInt64 = told.deliveredSeq ?? 0
-        let read: UInt64 = told.readSeq ?? 0
+        let delivered = told.deliveredSeq ?? 0
+        let read = told.readSeq ?? 0
         if type == "direct", delivered >= known.deliveredSeq ?? 0 {
             members?[place].missed = told.missed ?? known.missed
         }
@@ -163,7 +191,7 @@ struct ConversationRecord: Codable, Equatable, Sendable {
     }
 }
 
-/// A seq that may be missing.
+/// A seq that is decoded as 0 if the JSON lacks it.
 @propertyWrapper
 struct OrZero: Codable, Equatable, Sendable {
     var wrappedValue: UInt64

@@ -1,6 +1,6 @@
 internal import RoostModel
 
-/// A message as nodes spell it, with what a device has to remember beside that. Times are UNIX seconds.
+/// A message in the JSON form that nodes send, plus the fields that only the device keeps. Times are UNIX seconds.
 struct MessageRecord: Codable, Equatable, Sendable {
     var id: MessageID
     var conversation: ConversationID
@@ -23,9 +23,10 @@ struct MessageRecord: Codable, Equatable, Sendable {
     var interrupted: Bool?
     var reactions: [String: Int]?
     var myReactions: [String]?
-    /// The user has deleted it for themselves, so it has no placeholder.
+    /// Whether the user has deleted the message for themselves, so that it has no placeholder.
     var hidden: Bool?
-    /// This device has erased its content, because it has expired by the device's reckoning.
+    /// Whether this device has erased the content, because the message has expired by the device's estimate of the
+    /// time.
     var erased: Bool?
     var thread: UInt64?
     var alsoInMain: Bool?
@@ -36,11 +37,14 @@ struct MessageRecord: Codable, Equatable, Sendable {
     var call: CallSummary?
     var buttons: Buttons?, agent: String?
     var scheduled: Bool?
-    /// Nodes before version 1.3 give none. It is 0 in the user's own message until a node has sent that.
+    /// Orders the copies of this message. Nodes before version 1.3 send no revision. The user's own message has 0 until
+    /// a node has sent a copy of it.
     var revision: UInt64?
-    /// Set if it is no message, but stands among them for an event of the conversation.
+    /// The event, such as somebody joining, if this record is not a message but stands for that event among the
+    /// messages.
     var event: StoredEvent?
-    /// The seq of an accepted change of the user's, which this copy shows although its revision is lower.
+    /// The seq of a change by the user that a node has accepted, and that this copy already shows although its revision
+    /// is lower.
     var acceptedSeq: UInt64?
 
     private enum CodingKeys: String, CodingKey {
@@ -54,9 +58,11 @@ struct MessageRecord: Codable, Equatable, Sendable {
 
     var place: MessagePlace { MessagePlace(conversation, seq) }
     var isDeleted: Bool { deleted == true }
-    /// Whether it is shown, if only as a placeholder. A deleted message that has `expiresAt` has expired.
+    /// Whether the message is shown, if only as a placeholder. A deleted message that has `expiresAt` has expired, and
+    /// is not shown.
     var isShown: Bool { hidden != true && !(isDeleted && expiresAt != nil) }
-    /// Whether a device counts it by itself.
+    /// Whether the device updates the unread counts for this message by itself. For other messages it relies on a
+    /// node's counts.
     var isPlain: Bool { thread == nil && call == nil && agent == nil && scheduled != true && !isDeleted }
 
     func hasExpired(at now: Double) -> Bool { now >= expiresAt ?? .infinity }
@@ -68,36 +74,37 @@ struct MessageRecord: Codable, Equatable, Sendable {
             replies: replies, revision: revision)
     }
 
-    /// Nil unless it is a change of the conversation that the one with this seq replaces.
+    /// Returns this event without the conversation's name and avatar, because the later event with this seq has
+    /// replaced them. Returns nil if this record is not such an earlier event, or was replaced already.
     func replaced(by seq: UInt64) -> Self? {
         guard let event, event.kind == "conversation", event.seq < seq, !event.isReplaced else { return nil }
-        var copy: Self = self
+        var copy = self
         copy.event = event.replaced
         return copy
     }
 
-    /// Without its content once it has expired.
+    /// Returns the message without its content if it has expired, and otherwise unchanged.
     func erased(at now: Double) -> Self {
         guard !isDeleted, hasExpired(at: now) else { return self }
-        var rest: Self = tombstone
+        var rest = tombstone
         rest.expiresAt = expiresAt
         rest.erased = true
         return rest
     }
 
-    /// Returns the copy with the higher revision, or else the later one. While a cluster is upgraded, new nodes give the
-    /// seq as the revision and old nodes give none, so these two count as equal.
+    /// Returns the copy with the higher revision, or `later` if the revisions are equal. While a cluster is upgraded,
+    /// new nodes send the seq as the revision and old nodes send none, so those two cases count as equal.
     func newer(_ later: Self) -> Self { later.rank >= rank ? later : self }
 
     /// A copy that shows an accepted change ranks just below the node's copy of that change.
     private var rank: (UInt64, Int) { acceptedSeq.map { ($0, 0) } ?? (revision ?? seq, 1) }
 
-    /// Different spellings of an emoji are counted together.
+    /// The number of reactions with each emoji. Different Unicode spellings of an emoji are counted together.
     var reactionCounts: [String: Int] {
         Dictionary((reactions ?? [:]).map { (Emoji.qualified($0.key), $0.value) }, uniquingKeysWith: &+)
     }
 
-    /// The most frequent is first.
+    /// The reactions as an app shows them, with the most frequent first.
     var shownReactions: [ChatMessage.Reaction] {
         guard reactions != nil else { return [] }
         let mine = Emoji.distinct(myReactions ?? [])
@@ -107,14 +114,14 @@ struct MessageRecord: Codable, Equatable, Sendable {
 }
 
 extension MessageRecord {
-    /// Stands for a message that the user cannot read any more.
+    /// Creates a record that stands for a message that the user cannot read any more.
     init(hiddenAt place: MessagePlace, revision: UInt64? = nil) {
         self.init(
             id: MessageID(.zero), conversation: place.conversation, seq: place.seq, sender: .everybody, sentAt: 0,
             type: "deleted", deleted: true, hidden: true, revision: revision)
     }
 
-    /// A message or an event, as history gives them.
+    /// Decodes an item of a page of history, which is a message or an event.
     struct Entry: Decodable {
         let record: MessageRecord
 
@@ -134,6 +141,6 @@ extension MessageRecord {
 }
 
 extension [String]? {
-    /// Of mentions.
+    /// Whether this list of mentions includes the user, by id or through `all`.
     func names(_ user: UserID) -> Bool { self?.contains { $0 == "all" || $0 == user.description } ?? false }
 }

@@ -1,12 +1,12 @@
 internal import Foundation
 internal import RoostModel
 
-/// The frame of something that the user does.
+/// An operation of the user, such as a message, an edit or a reaction, in the JSON form of its frame.
 struct OperationRecord: Codable, Equatable, Sendable {
     var op: String
     var id = ClientIDs.message()
     var conversation: ConversationID
-    /// Of the message to change.
+    /// The seq of the message that the operation changes.
     var seq: UInt64?
     var type: String?
     var content: JSONValue?
@@ -23,16 +23,18 @@ struct OperationRecord: Codable, Equatable, Sendable {
     var interrupted: Bool?
     var emoji: [String]?
     var pinned: Bool?
-    /// In a change these two describe its target, and the session does not send them.
+    /// The thread that a message replies in, and whether it is also shown outside that thread. In a change such as an
+    /// edit, both describe the changed message, and the session does not send them.
     var thread: UInt64?, alsoInMain: Bool?
     var poll: PollRecord?
     var options: [Int]?
     var question: String?
     var preview: LinkPreview?
-    /// In an edit, `preview` then counts even if it is nil.
+    /// Whether an edit sets the link preview. If so, a `preview` of nil removes it.
     var setsPreview: Bool?
     var button: String?, revision: UInt64?
-    /// The last seq that the device had when the message was written.
+    /// The last seq that the device had when the user wrote the message. Sending marks only the messages up to there as
+    /// read.
     var readSeq: UInt64?
 
     private enum CodingKeys: String, CodingKey {
@@ -45,17 +47,20 @@ struct OperationRecord: Codable, Equatable, Sendable {
 
     var isSend: Bool { op == "send" }
 
-    /// The message with the timer that its conversation has as it is written, unless it has a `ttl` of its own. A node
-    /// applies a shorter timer if the conversation has got one by then.
+    /// Returns the message with `timer`, the lifetime that its conversation gives messages at the time of writing,
+    /// unless the message has a `ttl` of its own. If the conversation has a shorter lifetime by the time the message
+    /// arrives, the node applies that.
     func written(under timer: UInt32?) -> OperationRecord {
         guard ttl == nil, timer != nil else { return self }
-        var operation: OperationRecord = self
+        var operation = self
         operation.ttl = timer
         operation.ttlIsMax = true
         return operation
     }
 
-    /// - Parameter lifetime: in seconds, as the node has decided it. Without it, the message's own `ttl` counts.
+    /// Returns the message that this operation sends.
+    /// - Parameter lifetime: the seconds until the message expires, as the node has decided. If it is nil, the
+    ///   message's own `ttl` counts.
     func message(of sender: UserID, seq: UInt64, sentAt: Double, lifetime: UInt32?) -> MessageRecord {
         MessageRecord(
             id: id, conversation: conversation, seq: seq, sender: sender, sentAt: sentAt, type: type ?? "text",
@@ -65,7 +70,7 @@ struct OperationRecord: Codable, Equatable, Sendable {
     }
 }
 
-/// An operation without an answer, or a message that was refused.
+/// An operation that no node has accepted or refused yet, or a message that was refused.
 struct PendingRecord: Codable, Equatable, Sendable {
     struct Refusal: Codable, Equatable {
         var code: String
@@ -73,15 +78,16 @@ struct PendingRecord: Codable, Equatable, Sendable {
     }
 
     var operation: OperationRecord
-    /// Rises with each operation: ids do not, if the clock is set back.
+    /// The operation's position in the order in which the user acted. Ids cannot serve for that, because they do not
+    /// rise if the clock is set back.
     var place: Int
     var madeAt: Double
-    /// Those that are not uploaded yet.
+    /// The message's files that are not uploaded yet.
     var uploads: [OutgoingFile] = []
     var refusal: Refusal?
-    /// The message that it changes or answers, while that has no seq.
+    /// The id of the message that the operation changes or replies to, while that message has no seq.
     var target: MessageID?
-    /// True for a message that no node can have, which may therefore be rewritten or dropped.
+    /// Whether this is a message that no node can have received, which may therefore be rewritten or dropped.
     var isUnsent: Bool?
 }
 
@@ -91,7 +97,7 @@ public struct OutgoingFile: Codable, Equatable, Sendable {
     public let name: String
     /// A media type such as `image/png`.
     public let type: String
-    /// These are as for `RoostClient.upload`.
+    /// Optional details of an image, a sound or a video. They mean the same as the parameters of `RoostClient.upload`.
     public var width: UInt32?, height: UInt32?, preview: String?, duration: Double?, waveform: [UInt32]?
 
     public init(_ bytes: some Sequence<UInt8>, name: String, type: String = "application/octet-stream") {

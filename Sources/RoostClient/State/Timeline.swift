@@ -1,28 +1,32 @@
-/// The loaded messages of an open chat: without holes, oldest first. Each open thread has a timeline too, to which the
-/// chat's passes on all that happens.
+/// The loaded messages of an open chat, without gaps and oldest first. Each open thread has a timeline too, to which
+/// the chat's timeline passes on every change.
 struct Timeline: Sendable {
     private static let maxMessages = 10_000
-    /// As many as can come while a page is read.
+    /// The most messages in `beyond`. This covers as many as can arrive while a page is being read.
     private static let maxBeyond = 100
 
     let line: MessageLine
-    /// The open threads, by root.
+    /// The timelines of the open threads, by the seq of their root.
     var threads: [UInt64: Timeline] = [:]
-    /// What a node has last said about this thread. The root itself is among the `quoted` messages.
+    /// In a thread's timeline, what a node has last said about the thread. The root itself is among the `quoted`
+    /// messages.
     var status: ThreadRecord?
     private(set) var messages: [MessageRecord] = []
     private(set) var hasOlder = true
     private(set) var hasNewer = false
-    /// Messages that are not loaded, but answered by one that is. Nil: the user may read no such message.
+    /// The messages that loaded messages reply to, but that are not loaded themselves. A value of nil means that the
+    /// user can read no message with that seq.
     var quoted: [UInt64: MessageRecord?] = [:]
-    /// Messages that have arrived outside the loaded stretch. A page that is on its way may be older than they are.
+    /// Messages that have arrived outside the loaded range. They are kept because a page that is on its way may be too
+    /// old to include them.
     private var beyond: [MessageRecord] = []
-    /// What the user has scrolled back to does not count: a new message must not take away what they are reading.
+    /// The number of loaded messages above which the oldest are dropped. It rises as the user scrolls back, because a
+    /// new message must not take away what they are reading.
     private var limit = maxMessages
 
     init(_ line: MessageLine = .all) { self.line = line }
 
-    /// The messages of this line that are held, loaded or not.
+    /// The loaded messages, and those that have arrived outside the loaded range.
     var arrived: [MessageRecord] { messages + beyond }
     var all: [MessageRecord] { arrived + quoted.values.compactMap { $0 } + threads.values.flatMap(\.all) }
 
@@ -33,14 +37,15 @@ struct Timeline: Sendable {
         return empty
     }
 
-    /// What has to be asked for: messages that were erased too early or have no revision, and those that are answered here.
+    /// Returns the seqs that have to be fetched: messages that were erased before they had expired, messages without a
+    /// revision, and the messages that loaded ones reply to.
     func missing(at now: Double, needsRevisions: Bool) -> [UInt64] {
-        let outdated: [MessageRecord] = messages.filter {
+        let outdated = messages.filter {
             $0.erased == true && !$0.hasExpired(at: now)
                 || needsRevisions && $0.revision == nil && $0.event == nil && quoted[$0.seq] == nil
         }
-        let answered: Set<UInt64> = Set(messages.compactMap(\.replyTo) + [line.root].compactMap { $0 })
-        return outdated.map(\.seq) + answered.filter { quoted[$0] == nil && self[$0] == nil }.sorted()
+        let repliedTo: Set<UInt64> = Set(messages.compactMap(\.replyTo) + [line.root].compactMap { $0 })
+        return outdated.map(\.seq) + repliedTo.filter { quoted[$0] == nil && self[$0] == nil }.sorted()
     }
 
     /// Finds a message that is loaded or quoted, here or in an open thread.
@@ -51,7 +56,8 @@ struct Timeline: Sendable {
 
     subscript(seq: UInt64) -> MessageRecord? { messages[place(seq)...].first.flatMap { $0.seq == seq ? $0 : nil } }
 
-    /// One that has just been sent. What lies beyond the ends is left to loading.
+    /// Adds a message that has just been sent. A message outside the loaded range waits in `beyond` until loading
+    /// reaches it.
     mutating func add(_ message: MessageRecord) {
         update(message.seq) { $0.newer(message) }
         if let root = message.thread { threads[root]?.add(message) }
@@ -89,19 +95,20 @@ struct Timeline: Sendable {
         addBeyond()
     }
 
-    /// Adds the messages that were sent after a page was read, and that the loaded stretch now reaches.
+    /// Adds the messages that were sent after a page was read, and that the loaded range now reaches.
     private mutating func addBeyond() {
         for message in exchange(&beyond, with: []) where self[message.seq] == nil { add(message) }
     }
 
-    /// Begins anew elsewhere.
+    /// Replaces the loaded messages with a page from elsewhere in the conversation.
     mutating func jump(to page: [MessageRecord], hasOlder: Bool, hasNewer: Bool) {
         if !self.hasNewer { beyond = messages.suffix(Self.maxBeyond) }
-        (messages, self.hasOlder) = ([], hasOlder)
+        messages = []
+        self.hasOlder = hasOlder
         append(page, hasNewer: hasNewer)
     }
 
-    /// Begins anew with the newest messages. Open threads stay as they are.
+    /// Replaces all held messages with the newest page. Open threads stay as they are.
     mutating func restart(with page: [MessageRecord], hasOlder: Bool) {
         messages = []
         beyond = []
@@ -118,7 +125,7 @@ struct Timeline: Sendable {
         for seq in quoted.keys where seqs.contains(seq) { quoted[seq] = .some(nil) }
     }
 
-    /// Where a message with this seq stands, or would stand.
+    /// Returns the index in `messages` at which a message with this seq is, or would be inserted.
     private func place(_ seq: UInt64) -> Int {
         var low = 0
         var high = messages.count

@@ -2,55 +2,57 @@ internal import Foundation
 internal import GRDB
 internal import RoostModel
 
-/// Who is signed in on a device, and how far it has got.
+/// Who is signed in on a device, and how far the device has synchronised.
 struct AccountRecord: Codable, Equatable, Sendable {
     var device = ClientIDs.uuid().description
     var user: UserID?
     var token: String?
-    /// What the user's last token from `getToken` has named them.
+    /// The issuer and subject in the last token that the app's `getToken` function returned for this user.
     var subject: TokenSubject?
-    /// When it was issued, by the cluster's time.
+    /// When `token` was issued, in UNIX seconds of the cluster's time.
     var tokenAt: Double?
     var cluster: String?
-    /// Those of the last welcome.
+    /// The URLs of the cluster's nodes, as the last connection has listed them.
     var nodes: [String]?
-    /// Up to when the device has everything.
+    /// The time up to which the device has all messages, in UNIX seconds.
     var since: Double?
     /// What to add to the device's clock to get the cluster's, in seconds.
     var clockOffset = 0.0
     var list: ListPosition?
-    /// The name of the notification level. It is nil until a node was asked for it.
+    /// The name of the account's notification level. It is nil until a node was asked for it.
     var notify: String?
 }
 
-/// How far the stored list of conversations is right.
+/// How current and how complete the stored list of conversations is.
 struct ListPosition: Codable, Equatable, Sendable {
-    /// What to pass as `since`.
+    /// The value to pass as `since`, so that a node returns only the later changes to the list.
     var state: String
-    /// Where the list goes on. It is nil if all of it is stored.
+    /// The cursor of the list's next page, or nil if the whole list is stored.
     var cursor: String?
 }
 
+/// One change to the device's store.
 enum StoreWrite: Sendable {
     case account(AccountRecord)
     case conversation(ConversationRecord)
     case person(PersonRecord)
     case pending(PendingRecord)
     case answered(MessageID)
-    /// From the session, which leaves out nothing.
+    /// Adds a message from the WebSocket session. The session skips no messages, so this leaves no gap.
     case add(MessageRecord)
-    /// From history, oldest first: the newest, or what comes before a seq. It is kept if it meets what is stored.
+    /// Adds a page of history, oldest message first. It is the newest page, or the page that ends at `before`. The page
+    /// is kept only if it leaves no gap to what is stored.
     case page([MessageRecord], before: UInt64?, isMainLine: Bool = false)
-    /// It replaces only older copies that are stored already.
+    /// Replaces older stored copies of these messages. Messages that are not stored yet are not added.
     case correct([MessageRecord])
     case accepted(OperationRecord, of: MessagePlace, seq: UInt64, sentAt: Double, hasRevisions: Bool = false)
     case remove(ConversationID, ClosedRange<UInt64>)
-    /// Takes the name and the avatar out of the conversation's earlier events.
+    /// Removes the name and the avatar from the conversation's events before the given one.
     case replaceNames(by: MessagePlace)
     case forgetConversations
     case forgetAll
 
-    /// Whether this adds messages that a node's history has too.
+    /// Whether this write adds messages that can be fetched from a node again.
     var addsCopies: Bool {
         switch self {
         case .add, .page: true
@@ -59,8 +61,8 @@ enum StoreWrite: Sendable {
     }
 }
 
-/// A device's SQLite file. Of each conversation it has the last messages, without holes. Their oldest part may be the
-/// main line alone.
+/// A device's SQLite file. It has the last messages of each conversation, without gaps. The oldest part of those may
+/// lack the replies in threads, and have only the *main line*, which is the part of the conversation outside threads.
 struct ChatStore: Sendable {
     struct Contents {
         var account = AccountRecord()
@@ -74,16 +76,16 @@ struct ChatStore: Sendable {
 
     private let queue: DatabaseQueue
 
-    /// - Parameter path: nil keeps all in memory.
+    /// - Parameter path: the path of the file, or nil to keep everything in memory.
     init(path: String?) throws {
         var configuration = Configuration()
         configuration.busyMode = .timeout(5)
-        // What is deleted is overwritten.
+        // SQLite overwrites deleted rows, so that their contents do not stay in the file.
         configuration.prepareDatabase { try $0.execute(sql: "PRAGMA secure_delete = ON") }
         if let path {
             let folder = URL(fileURLWithPath: path).deletingLastPathComponent()
             try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
-            // It has a token, so it is for its owner alone. SQLite gives the journal the same mode.
+            // The file contains a token, so only its owner may read it. SQLite gives the journal the same mode.
             let file = open(path, O_WRONLY | O_CREAT | O_EXCL, 0o600)
             if file >= 0 { close(file) }
         }
@@ -129,17 +131,18 @@ struct ChatStore: Sendable {
         }
     }
 
-    /// Oldest first.
+    /// Returns all stored messages of a conversation, oldest first.
     func messages(in id: ConversationID) async throws -> [MessageRecord] {
         try await queue.read {
             try Self.fetch($0, "SELECT json FROM messages WHERE conversation = ? ORDER BY seq", ["\(id)"])
         }
     }
 
-    /// The end of one line, as far as it is stored without holes. The oldest message is first.
+    /// Returns the last messages of the conversation, its main line or one thread, as far back as they are stored
+    /// without gaps. The oldest message is first.
     func messages(in id: ConversationID, line: MessageLine) async throws -> [MessageRecord] {
         try await queue.read { db in
-            let start: Int64? = try Int64.fetchOne(
+            let start = try Int64.fetchOne(
                 db, sql: "SELECT seq FROM replies_from WHERE conversation = ?", arguments: ["\(id)"])
             let sql = "SELECT json FROM messages WHERE conversation = ? AND seq >= ? ORDER BY seq"
             let stored: [MessageRecord] = try Self.fetch(db, sql, ["\(id)", line == .main ? 0 : start ?? 0])
@@ -147,9 +150,11 @@ struct ChatStore: Sendable {
         }
     }
 
-    /// Writes all or nothing, and erases what has expired. Returns when the next stored message expires.
+    /// Performs the writes in one transaction, and erases the messages that have expired. Returns the time at which the
+    /// next stored message expires.
     ///
-    /// If the disk is full, old copies of messages make room. If that is not enough, the new copies are left out too.
+    /// If the disk is full, old messages are removed to make room. If that is not enough, the new messages are left out
+    /// too.
     @discardableResult
     func write(_ writes: [StoreWrite], now: Double) async throws -> Double? {
         repeat {
@@ -162,7 +167,7 @@ struct ChatStore: Sendable {
         return try await commit(writes.filter { !$0.addsCopies }, now: now)
     }
 
-    /// Lets the file grow by at most so many pages, as a disk that is nearly full does.
+    /// Lets the file grow by at most `pages` pages, which imitates a disk that is nearly full.
     func limitGrowth(toPages pages: Int) async throws {
         try await queue.writeWithoutTransaction { db in
             let used = try Int.fetchOne(db, sql: "PRAGMA page_count") ?? 0
@@ -171,7 +176,7 @@ struct ChatStore: Sendable {
     }
 
     /// Removes up to a quarter of the messages, and returns whether there were any. It begins with the conversation
-    /// that was written longest ago, and there with the oldest message, so that no hole appears.
+    /// that was written longest ago, and there with the oldest message, so that no gap appears.
     private func removeOldCopies() async throws -> Bool {
         let stored = try await queue.read { try Int.fetchOne($0, sql: "SELECT count(*) FROM messages") ?? 0 }
         guard stored > 0 else { return false }
@@ -195,7 +200,7 @@ struct ChatStore: Sendable {
 
     private func commit(_ writes: [StoreWrite], now: Double) async throws -> Double? {
         try await queue.write { db in
-            // Only the last state of a conversation counts, and it is the largest record.
+            // Only the last write of each conversation's record is performed, because these are the largest records.
             var last: [ConversationID: Int] = [:]
             for case (let place, .conversation(let record)) in writes.enumerated() { last[record.id] = place }
             for (place, write) in writes.enumerated() {
@@ -254,16 +259,18 @@ struct ChatStore: Sendable {
 
     private static func add(page: [MessageRecord], before: UInt64?, _ isMainLine: Bool, _ db: Database) throws {
         guard let oldest = page.first, let newest = page.last else { return }
-        let id: ConversationID = oldest.conversation
+        let id = oldest.conversation
         let start: UInt64 = try first(in: id, db) ?? .max
-        // The store may begin with replies, which a main line does not show.
+        // The page must connect to the stored messages. Those may begin with replies in threads, which a page of the
+        // main line lacks.
         if let before, !(isMainLine ? start <= before && oldest.seq < start : start == before) { return }
         if isMainLine, oldest.seq < start { try lackReplies(before: min(start, before ?? newest.seq + 1), in: id, db) }
         if before == nil, oldest.seq > 0 { try perform(.remove(id, 0...oldest.seq - 1), db) }
         try add(page, db)
     }
 
-    /// Keeps the last messages, and as many of the main line, so that replies do not crowd that out.
+    /// Keeps the last `keptMessages` messages, and as many of the main line, so that replies in threads do not crowd
+    /// out the main line.
     private static func trim(_ id: ConversationID, _ db: Database) throws {
         func newestToRemove(where condition: String) throws -> Int64? {
             let sql = "SELECT seq FROM messages WHERE conversation = ? AND \(condition) ORDER BY seq DESC"
@@ -276,6 +283,7 @@ struct ChatStore: Sendable {
         if db.changesCount > 0 { try lackReplies(before: UInt64(clamping: cut) + 1, in: id, db) }
     }
 
+    /// Records that replies in threads may be missing from the store before `seq`.
     private static func lackReplies(before seq: UInt64, in id: ConversationID, _ db: Database) throws {
         try db.execute(
             sql:

@@ -1,6 +1,6 @@
 internal import RoostModel
 
-/// A message of a conversation.
+/// Identifies a message by its conversation and its seq.
 struct MessagePlace: Hashable, Comparable, Sendable {
     var conversation: ConversationID
     var seq: UInt64
@@ -13,7 +13,8 @@ struct MessagePlace: Hashable, Comparable, Sendable {
     static func < (a: Self, b: Self) -> Bool { (a.conversation, a.seq) < (b.conversation, b.seq) }
 }
 
-/// The text so far of the answers that are being streamed, loaded or not. It is never stored.
+/// The text so far of each streamed answer, which is a message that arrives in pieces. The text is kept whether or not
+/// the message is loaded, and only in memory.
 struct GrowingTexts: Sendable {
     static let maxTexts = 1_024
     static let maxBytes = 2 << 20
@@ -23,7 +24,8 @@ struct GrowingTexts: Sendable {
 
     subscript(place: MessagePlace) -> String? { texts[place].map { String(decoding: $0.bytes, as: UTF8.self) } }
 
-    /// A new session begins at 0 again, so a piece counts only if it reaches beyond what is known.
+    /// Adds a piece of text at a byte offset. After a reconnection the pieces begin at offset 0 again, so a piece
+    /// counts only if it reaches beyond the known text.
     mutating func add(_ text: String, at offset: Int, to place: MessagePlace) {
         let known = texts[place]?.bytes ?? []
         guard (0...known.count).contains(offset), offset + text.utf8.count > known.count,

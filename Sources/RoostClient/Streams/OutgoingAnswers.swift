@@ -2,13 +2,14 @@ internal import NIOCore
 internal import RoostModel
 internal import RoostProtocol
 
-/// The answers that a session is streaming: when to write which piece. Times are in milliseconds.
+/// The streamed answers that a session is sending, which are messages whose text is sent in pieces. This type decides
+/// when to write which piece. Times are in milliseconds.
 struct OutgoingAnswers: Sendable {
-    /// Why a source is read no further.
+    /// Why the session stops reading an answer's text from the application.
     enum Halt: Sendable, Equatable {
         case stopped
         case tooLarge
-        /// Its seq may be another message's now.
+        /// The cluster was restored from a backup, so the answer's seq may now belong to another message.
         case restored
         case deleted
         case closed
@@ -16,14 +17,14 @@ struct OutgoingAnswers: Sendable {
 
     private struct Answer {
         var text: [UInt8] = []
-        /// As a JSON string.
+        /// The size of the text as a JSON string, in bytes and including the quotes.
         var size = 2
         var written = 0
         var writtenAt: UInt64
         var notBefore: UInt64 = 0
-        /// No node takes pieces of it, unless one asks.
+        /// Whether a node has refused a piece for good. No more pieces are written, unless a node asks for them.
         var isRefused = false
-        /// A piece is due even without new text: by its offset, a node sees what it lacks.
+        /// Whether a piece is due even without new text. The piece's offset shows the node which text it lacks.
         var isAsked = false
         var halt: Halt?
         let mayBeStopped: Bool
@@ -33,7 +34,9 @@ struct OutgoingAnswers: Sendable {
         }
     }
 
+    /// After a piece is written, further text is gathered for this long.
     private static let gathering: UInt64 = 25
+    /// After this long without a piece, an empty piece is written.
     private static let silence: UInt64 = 20_000
 
     private var answers: [MessagePlace: Answer] = [:]
@@ -45,7 +48,7 @@ struct OutgoingAnswers: Sendable {
         answers[place] = Answer(writtenAt: now, mayBeStopped: mayBeStopped)
     }
 
-    /// Takes as much of the piece as fits, and returns that with its offset.
+    /// Appends as much of the piece as fits into a message, and returns that part with its offset.
     @discardableResult
     mutating func add(_ piece: String, to place: MessagePlace, into actions: inout [ConnectionMachine.Action])
         -> TextPiece?
@@ -65,20 +68,22 @@ struct OutgoingAnswers: Sendable {
         return (String(decoding: answer?.text ?? [], as: UTF8.self), answer?.halt)
     }
 
-    /// Writes what is due. Only for an open session.
+    /// Writes the pieces that are due. Call this only while the session is connected.
     mutating func pump(now: UInt64, into actions: inout [ConnectionMachine.Action]) {
         for (place, var answer) in answers.filter({ $0.value.due ?? .max <= now }).sorted(by: { $0.key < $1.key }) {
             let text = String(decoding: answer.text[answer.written...], as: UTF8.self)
             let piece = TextPiece(seq: place.seq, offset: UInt32(clamping: answer.written), text: text)
             actions.append(.write(ClientSignal(.append(piece), in: place.conversation).text))
-            (answer.written, answer.writtenAt, answer.isAsked) = (answer.text.count, now, false)
+            answer.written = answer.text.count
+            answer.writtenAt = now
+            answer.isAsked = false
             if !text.isEmpty { answer.notBefore = now + Self.gathering }
             answers[place] = answer
         }
     }
 
     mutating func connected(maxFrame: Int) {
-        // The rest of a frame needs room too.
+        // The frame's other fields need room beside the text.
         maxSize = max(min(61_440, maxFrame - 512), maxFrame - 4_096)
         for place in answers.keys { resend(place, from: 0) }
     }
@@ -118,7 +123,7 @@ struct OutgoingAnswers: Sendable {
         for place in answers.keys.sorted() { halt(place, reason, into: &actions) }
     }
 
-    /// By a tenth, between two scalars.
+    /// Returns the text without its last tenth. The cut is between two Unicode scalars.
     static func shortened(_ text: String) -> String {
         String(text.unicodeScalars.dropLast(max(1, text.unicodeScalars.count / 10)))
     }

@@ -2,22 +2,23 @@ internal import NIOCore
 public import RoostModel
 internal import RoostProtocol
 
-/// A streamed answer that has ended well.
+/// A streamed answer that has ended without an error. A streamed answer is a message whose text is sent in pieces.
 public struct StreamedAnswer: Sendable, Equatable {
     public let conversation: ConversationID
     public let seq: UInt64
     public let text: String
-    /// A reader has stopped it.
+    /// Whether a reader has stopped the answer.
     public let wasStopped: Bool
 }
 
 extension RoostSession {
-    /// Sends a message that readers see growing, and returns when its whole text is committed. It goes on when a node
-    /// fails.
-    /// - Parameter thread: the seq of the message in whose thread it is a reply.
-    /// - Parameter mayBeStopped: whether a reader's stop cancels the source and ends the message with the text so far.
-    /// - Throws: the source's error, `CancellationError`, or `too_large`; the message then ends as interrupted, with
-    ///   what there is. Also whatever `send` throws, and `unknown_message` if somebody deletes the message.
+    /// Sends a message that readers see growing, and returns when its whole text is committed. The stream continues if
+    /// a node fails.
+    /// - Parameter thread: the seq of the message in whose thread the new message is a reply.
+    /// - Parameter mayBeStopped: whether a reader may stop the answer, which cancels `pieces` and ends the message with
+    ///   the text so far.
+    /// - Throws: the error of `pieces`, `CancellationError`, or `too_large`. The message then ends as interrupted, with
+    ///   the text so far. It also throws whatever `send` throws, and `unknown_message` if somebody deletes the message.
     @discardableResult
     public nonisolated func stream<Pieces: AsyncSequence & Sendable>(
         _ pieces: Pieces, to target: SendTarget, type: String = "text", replyTo: UInt64? = nil,
@@ -61,12 +62,12 @@ extension RoostSession {
             conversation: place.conversation, seq: place.seq, text: text, wasStopped: halt == .stopped)
     }
 
-    /// Asks the sender of a streamed message to end it. Without a connection it does nothing.
+    /// Asks the sender of a streamed answer to end it. Without a connection, this does nothing.
     public func stop(_ seq: UInt64, in conversation: ConversationID) {
         signal(ClientSignal(.stop(seq: seq), in: conversation))
     }
 
-    /// The stream ends when the source is to be read no further.
+    /// Registers a new answer. The returned stream ends when no more pieces should be read from the application.
     private func beginAnswer(_ place: MessagePlace, mayBeStopped: Bool) -> AsyncStream<Void> {
         let (stream, sink) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
         if end == nil { halts[place] = sink } else { sink.finish() }
@@ -78,7 +79,8 @@ extension RoostSession {
     private func append(_ text: String, to place: MessagePlace) throws(CancellationError) {
         var actions: [ConnectionMachine.Action] = []
         guard let piece = machine.answers.add(text, to: place, into: &actions) else { throw CancellationError() }
-        // A device is not told of its own pieces.
+        // Nodes do not send a device its own pieces, so the piece is added to the journal from which this device shows
+        // its chats.
         journal?.items.append(.frame(ClientSignal(.append(piece), in: place.conversation).text))
         if machine.isOpen { machine.answers.pump(now: now, into: &actions) }
         perform(actions)
@@ -89,7 +91,8 @@ extension RoostSession {
         return machine.answers.end(place)
     }
 
-    /// Returns as much of the text as the cluster has taken.
+    /// Ends the answer with an edit that has its whole text, shortened if the cluster refuses it as too large. Returns
+    /// the text that the cluster has accepted.
     private func commit(_ text: String, type: String, to place: MessagePlace, as stage: StreamStage)
         async throws(RoostError)
         -> String

@@ -12,13 +12,13 @@ public final class LiveThread: Identifiable {
     /// The replies, oldest first, with those that are not sent yet at the end.
     public private(set) var messages: [ChatMessage] = []
     public private(set) var hasOlder: Bool = true
-    /// It is true only after `jump(to:)`.
+    /// Whether there are newer replies than the loaded ones. This is true only after `jump(to:)`.
     public private(set) var hasNewer: Bool = false
 
     let history: HistoryLoader
     @ObservationIgnored fileprivate var openCount = OpenCount()
-    /// Counts the calls about the thread, so that a late answer does not replace a newer one.
-    @ObservationIgnored private var calls: Int = 0
+    /// Counts the requests about the thread, so that a late response does not replace a newer one.
+    @ObservationIgnored private var requests: Int = 0
     /// The id of the root, as it was first shown.
     @ObservationIgnored private var rootID: MessageID?
     private var messenger: Messenger { chat.messenger }
@@ -30,7 +30,8 @@ public final class LiveThread: Identifiable {
         history = HistoryLoader(chat.id, root: root, messenger: chat.messenger)
     }
 
-    /// After a restore, the root's seq may belong to another message. Replies then become plain messages.
+    /// Whether the thread's seq still belongs to its root. After the cluster was restored from a backup, the seq may
+    /// belong to another message. Replies are then sent as plain messages.
     private func hasRoot(in state: ChatState) -> Bool {
         guard let rootID, state.heldAtRestore.contains(rootID) else { return true }
         return state.timelines[chat.id]?.lookUp(id.seq)?.id == rootID
@@ -45,7 +46,7 @@ public final class LiveThread: Identifiable {
         hasNewer = state[chat.id, id.seq]?.hasNewer ?? false
     }
 
-    /// Call it once for each `LiveChat.thread`. After the last call, or when its chat has closed, the thread is not
+    /// Call this once for each `LiveChat.thread`. After the last call, or when its chat has closed, the thread is not
     /// updated any more.
     public func close() {
         openCount.close()
@@ -56,7 +57,7 @@ public final class LiveThread: Identifiable {
 
     public func loadOlder() async throws(RoostError) { try await history.loadOlder() }
     public func loadNewer() async throws(RoostError) { try await history.loadNewer() }
-    /// Loads the replies around one in place of the others.
+    /// Replaces the loaded replies with those around `seq`.
     public func jump(to seq: UInt64) async throws(RoostError) { try await history.jump(to: seq) }
     public func jumpToLatest() async throws(RoostError) { try await history.jumpToLatest() }
 
@@ -72,36 +73,40 @@ public final class LiveThread: Identifiable {
             poll: poll, preview: preview)
     }
 
-    /// Marks the thread as read up to this reply, or all of it. The main line's mark does not move.
+    /// Marks the thread as read up to this reply, or entirely if `message` is nil. The read mark of the messages
+    /// outside threads does not move.
     public func markRead(upTo message: ChatMessage? = nil) async {
         guard hasRoot(in: messenger.state) else { return }
-        let read: ClientRead? = messenger.change { $0.see(thread: id.seq, in: chat.id, upTo: message?.seq) }
+        let read = messenger.change { $0.see(thread: id.seq, in: chat.id, upTo: message?.seq) }
         if let read { await messenger.link.session?.write(read) }
     }
 
-    /// Followers are notified of its replies, and have them counted. This needs a connection.
+    /// Follows or unfollows the thread. Followers are notified of its replies, which count as unread for them. This
+    /// needs a connection.
     public func follow(_ isFollowing: Bool = true) async throws(RoostError) { try await ask(following: isFollowing) }
 
-    /// - Parameter following: nil leaves that as it is.
+    /// Fetches the thread's status from a node.
+    /// - Parameter following: whether the user follows the thread from now on, or nil to leave that unchanged.
     func ask(following: Bool? = nil) async throws(RoostError) {
-        calls += 1
-        let call: Int = calls
+        requests += 1
+        let request = requests
         let told: ThreadRecord = try await messenger.call { client, token throws(RoostError) in
             try await client.threadStatus(id.seq, in: chat.id, following: following, token)
         }
-        // A root that the user cannot read is no other message either, so the thread outlasts a restore.
-        if told.root == nil, call == calls { rootID = nil }
+        // If the user cannot read the root, its seq does not show another message either. So the root's id is
+        // forgotten, and the thread stays usable after a restore.
+        if told.root == nil, request == requests { rootID = nil }
         messenger.change {
-            if call == calls { $0.receive(told) } else { $0.effects.threadNews.insert(chat.id) }
+            if request == requests { $0.receive(told) } else { $0.effects.threadNews.insert(chat.id) }
         }
     }
 }
 
 extension LiveChat {
-    /// Opens the thread that a message begins or is in. It shows what is stored, and loads the rest in the background.
-    /// All who open it get the same thread, and each of them closes it.
-    /// - Throws: `unknown_message`, `unsupported` at a node before version 1.2, or why no node could be asked about a
-    ///   message that is not loaded.
+    /// Opens the thread that a message begins or is in. The thread shows what is stored, and loads the rest in the
+    /// background. All who open it get the same object, and each of them must close it.
+    /// - Throws: `unknown_message`, or `unsupported` at a node before version 1.2. If the message is not loaded, it
+    ///   also throws when no node can be asked about it.
     public func thread(_ seq: UInt64) async throws(RoostError) -> LiveThread {
         let root: UInt64 = try await root(of: seq)
         guard let loaded = messenger.state.timelines[id], messenger.chats[id] === self else {
@@ -125,7 +130,7 @@ extension LiveChat {
 
     private func root(of seq: UInt64) async throws(RoostError) -> UInt64 {
         if threads[seq] != nil { return seq }
-        let known: MessageRecord? = messenger.state.timelines[id]?.lookUp(seq)
+        let known = messenger.state.timelines[id]?.lookUp(seq)
         if let known, known.thread != nil || messenger.state.conversations[id]?.threadUnread != nil {
             return known.thread ?? seq
         }

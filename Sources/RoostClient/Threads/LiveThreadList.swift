@@ -2,19 +2,20 @@ public import Observation
 internal import RoostModel
 internal import RoostProtocol
 
-/// The threads that the user follows, for an app's views to observe. The list is not stored.
+/// The threads that the user follows, for an app's views to observe. The list is not stored on the device.
 @MainActor @Observable
 public final class LiveThreadList {
     private static let page: Int = 20
-    /// Nodes give no more threads at once.
+    /// The most threads that a node returns for one request.
     private static let maxPage: Int = 50
-    /// When the list is loaded again, it is cut back to so many.
+    /// The most threads that the list keeps when it is loaded again.
     private static let maxReloaded: Int = 500
 
-    /// The thread with the latest reply is first.
+    /// The loaded threads. The thread with the latest reply is first.
     public private(set) var threads: [ChatThread] = []
     public private(set) var hasMore: Bool = false
-    /// Some conversations could not be read. The list is loaded again until they can.
+    /// Whether threads may be missing because the server could not read some conversations. The list is loaded again
+    /// until it is complete.
     public private(set) var isIncomplete: Bool = false
 
     private let messenger: Messenger
@@ -29,8 +30,8 @@ public final class LiveThreadList {
 
     public func loadMore() async throws(RoostError) {
         guard let next = cursor else { return }
-        let page: ThreadStatusPage<MessageRecord> = try await load(after: next, limit: Self.page)
-        // It may have been loaded again meanwhile.
+        let page = try await load(after: next, limit: Self.page)
+        // The page is dropped if the list was reloaded during the request.
         if cursor == next { take(records + page.threads, next: page.nextCursor, isIncomplete || page.isIncomplete) }
     }
 
@@ -40,7 +41,7 @@ public final class LiveThreadList {
         try await reload()
     }
 
-    /// It is not updated any more.
+    /// Stops updating the list.
     public func close() { messenger.threadLists.removeAll { $0 === self } }
 
     func reload() async throws(RoostError) {
@@ -50,15 +51,22 @@ public final class LiveThreadList {
         var wanted: Int { min(max(Self.page, records.count), Self.maxReloaded) }
         repeat {
             let page = try await load(after: next, limit: min(wanted - found.count, Self.maxPage))
-            (found, next, lacksSome) = (found + page.threads, page.nextCursor, lacksSome || page.isIncomplete)
+            found += page.threads
+            next = page.nextCursor
+            lacksSome = lacksSome || page.isIncomplete
         } while next != nil && found.count < wanted
         take(found, next: next, lacksSome)
     }
 
-    /// The user has signed out, or the cluster was restored.
-    func empty() { (records, threads, cursor, hasMore) = ([], [], nil, false) }
+    /// Empties the list, because the user has signed out or the cluster was restored from a backup.
+    func empty() {
+        records = []
+        threads = []
+        cursor = nil
+        hasMore = false
+    }
 
-    /// Applies to the roots what has happened since they were read.
+    /// Updates `threads` with what has happened to their root messages since those were fetched.
     func show(_ state: ChatState, changed: Set<ConversationID>) {
         guard records.contains(where: { changed.contains($0.conversation) }) || records.isEmpty else { return }
         records = records.map { changed.contains($0.conversation) ? state.upToDate($0) : $0 }
@@ -75,8 +83,10 @@ public final class LiveThreadList {
     private func take(_ all: [ThreadRecord], next: String?, _ lacksSome: Bool) {
         var seen: Set<MessagePlace> = []
         records = all.filter { seen.insert(MessagePlace($0.conversation, $0.seq)).inserted }
-        (cursor, hasMore, isIncomplete) = (next, next != nil, lacksSome)
-        let ids: Set<ConversationID> = Set(records.map(\.conversation))
+        cursor = next
+        hasMore = next != nil
+        isIncomplete = lacksSome
+        let ids = Set(records.map(\.conversation))
         messenger.change { state in
             state.effects.toFetch.formUnion(ids.filter { state.conversations[$0] == nil })
             state.effects.changed.formUnion(ids)
@@ -87,7 +97,7 @@ public final class LiveThreadList {
 
 extension ChatState {
     fileprivate func upToDate(_ thread: ThreadRecord) -> ThreadRecord {
-        var fresh: ThreadRecord = thread
+        var fresh = thread
         fresh.root = thread.root.flatMap { upToDate([$0]).first }
         return fresh
     }

@@ -1,6 +1,6 @@
 internal import RoostModel
 
-/// A root's `replies` as nodes spell them.
+/// The summary of a thread's replies, in the JSON form that nodes send as the `replies` of the thread's root message.
 struct RepliesRecord: Codable, Equatable, Sendable {
     var count: UInt64
     var lastSeq: UInt64
@@ -18,10 +18,10 @@ struct RepliesRecord: Codable, Equatable, Sendable {
 }
 
 extension MessageRecord {
-    /// Its sender, and those of its latest replies.
+    /// The sender of the message, and the senders of the latest replies in its thread.
     var people: [UserID] { [sender] + (replies?.users ?? []) }
 
-    /// Whether it heads its thread, if only as a placeholder. An expired root does, and one that the user has hidden
-    /// does not.
+    /// Whether the message is shown at the top of its thread, if only as a placeholder. An expired root is shown, but a
+    /// root that the user has deleted for themselves is not.
     var isShownAsRoot: Bool { hidden != true }
 }

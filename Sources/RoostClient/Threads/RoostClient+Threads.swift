@@ -4,9 +4,9 @@ internal import RoostProtocol
 /// A thread as a node describes it to one user.
 public struct ThreadStatus<Root: Decodable & Equatable & Sendable>: Decodable, Equatable, Sendable {
     public let conversation: ConversationID
-    /// The seq of the root.
+    /// The seq of the root, which is the message that the thread began with.
     public let seq: UInt64
-    /// Nil if the user cannot read the root, although they can read replies to it.
+    /// The root message, or nil if the user cannot read it although they can read replies to it.
     public internal(set) var root: Root?
     public let isFollowing: Bool
     public let readSeq: UInt64
@@ -41,7 +41,7 @@ public struct ThreadStatusPage<Root: Decodable & Equatable & Sendable>: Decodabl
     public let nextCursor: String?
     private let incomplete: Bool?
 
-    /// Some conversations could not be read just now.
+    /// Whether threads may be missing because the server could not read some conversations just now.
     public var isIncomplete: Bool { incomplete == true }
 
     private enum CodingKeys: String, CodingKey { case threads, incomplete, nextCursor = "next_cursor" }
@@ -49,27 +49,29 @@ public struct ThreadStatusPage<Root: Decodable & Equatable & Sendable>: Decodabl
 
 typealias ThreadRecord = ThreadStatus<MessageRecord>
 
-/// Except for `history`, these calls throw `unsupported` at a node before version 1.2.
+/// Requests about threads. Except for `history`, they throw `unsupported` at a node before version 1.2.
 extension RoostClient {
-    /// Like `history(of:before:after:size:token:)`, for one thread or for the main line.
+    /// Returns a page of history like `history(of:before:after:size:token:)`, but only of one thread, or of the main
+    /// line, which is the part of the conversation outside threads.
     public func history(
         of id: ConversationID, in line: MessageLine, before: UInt64? = nil, after: UInt64? = nil, size: Int = 50,
         token: String
     ) async throws(RoostError) -> [StoredMessage] {
         let place: [(String, String?)] = [("before", before?.description), ("after", after?.description)]
         let all: [StoredMessage] = try await page(of: id, line.query + place, size, events: false, token)
-        // Nodes before version 1.2 ignore the line.
+        // Nodes before version 1.2 ignore the parameters that select the line, so the page is filtered here too.
         return all.filter { line.has($0) }
     }
 
-    /// The thread that a message begins or is in, even if it has no replies yet.
+    /// Returns the thread that a message begins or is in, even if the thread has no replies yet.
     public func thread(_ seq: UInt64, in id: ConversationID, token: String) async throws(RoostError)
         -> ThreadStatus<StoredMessage>
     {
         try await threadStatus(seq, in: id, following: nil, token)
     }
 
-    /// Followers are notified of its replies, and have them counted. Who begins to follow has nothing unread.
+    /// Follows or unfollows a thread. Followers are notified of its replies, which count as unread for them. A new
+    /// follower begins with no unread replies.
     @discardableResult
     public func follow(thread seq: UInt64, in id: ConversationID, _ isFollowing: Bool = true, token: String)
         async throws(RoostError) -> ThreadStatus<StoredMessage>
@@ -77,7 +79,7 @@ extension RoostClient {
         try await threadStatus(seq, in: id, following: isFollowing, token)
     }
 
-    /// The threads that the user follows, latest reply first, at most 50 per page.
+    /// Returns the threads that the user follows, latest reply first, at most 50 per page.
     public func threads(onlyUnread: Bool = false, cursor: String? = nil, limit: Int = 20, token: String)
         async throws(RoostError) -> ThreadStatusPage<StoredMessage>
     {
@@ -89,7 +91,7 @@ extension RoostClient {
         do { try await submit("POST", "/api/threads/read", [:], token) } catch { throw Self.explained(error) }
     }
 
-    /// - Parameter following: nil leaves that as it is.
+    /// - Parameter following: whether the user follows the thread from now on, or nil to leave that unchanged.
     func threadStatus<Root>(_ seq: UInt64, in id: ConversationID, following: Bool?, _ token: String)
         async throws(RoostError) -> ThreadStatus<Root>
     {
@@ -116,12 +118,12 @@ extension RoostClient {
 }
 
 extension RoostSession {
-    /// Throws `unsupported` if a node says that it is older than version 1.2, because it would take a reply or a poll
-    /// for a plain message. If no node answers, the message is not held up.
+    /// Throws `unsupported` if the node is older than version 1.2, because such a node would treat a reply in a thread
+    /// or a poll as a plain message. If no node responds, this does not throw, so that the message is not held up.
     package func requireThreads() async throws(RoostError) {
         guard !hasSeenThreads else { return }
         do throws(RoostError) {
-            // An old node answers with 404 even before the session has a token.
+            // An old node responds with 404 even before the session has a token.
             _ = try await client.threads(limit: 1, token: token?.token ?? "")
             hasSeenThreads = true
         } catch {

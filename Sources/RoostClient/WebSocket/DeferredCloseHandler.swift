@@ -1,9 +1,10 @@
 internal import NIOCore
 
-/// Reports the end of a connection after the tasks that its last bytes have scheduled.
+/// Delays reporting the end of a connection until the tasks that its last bytes have scheduled have run.
 ///
-/// NIO completes an upgrade in such a task, and drops the bytes behind the answer if the connection ends first. A node
-/// that refuses a session sends the answer, its reason and the end together.
+/// NIO completes a WebSocket upgrade in such a task, and drops the bytes behind the HTTP response if the connection
+/// ends first. A node that refuses a session sends the response and a frame with its reason, and closes the connection,
+/// all at once.
 final class DeferredCloseHandler: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
 
