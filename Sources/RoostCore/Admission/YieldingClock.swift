@@ -1,15 +1,16 @@
-/// A clock that runs slowly while a timer is overdue. What it paces gives way to the event loop's other work, and does
-/// not catch up in a burst afterwards. Times are in nanoseconds.
+/// A clock that runs slowly while its timer is overdue, which is a sign that the event loop is busy. Work that is paced
+/// by this clock therefore gives way to the loop's other work, and does not catch up in a burst afterwards. Times are
+/// in nanoseconds.
 struct YieldingClock: Sendable {
-    /// `speed` is the mean over about this long.
+    /// `speed` is averaged over about this much time.
     private static let memory = 250_000_000.0
 
-    /// Its speed while the timer is overdue, up to 1.
+    /// The clock's speed while the timer is overdue, as a fraction of real time, up to 1.
     private let lateSpeed: Double
     private var lost: UInt64 = 0
     private var timer: (setAt: UInt64, due: UInt64)?
     private var rangAt: UInt64 = 0
-    /// How fast it has run lately.
+    /// The clock's recent average speed, as a fraction of real time.
     private(set) var speed = 1.0
 
     init(lateSpeed: Double) { self.lateSpeed = lateSpeed }
@@ -27,7 +28,9 @@ struct YieldingClock: Sendable {
         let loss = loss(at: now)
         let elapsed = max(1, now - (timer?.setAt ?? now))
         note(speed: 1 - Double(loss) / Double(elapsed), for: elapsed)
-        (lost, timer, rangAt) = (lost + loss, nil, now)
+        lost += loss
+        timer = nil
+        rangAt = now
     }
 
     private func loss(at now: UInt64) -> UInt64 { UInt64(Double(now - min(now, timer?.due ?? now)) * (1 - lateSpeed)) }

@@ -1,6 +1,6 @@
 package import NIOCore
 
-/// A Raft peer is a node together with the database it has: a wiped node is another peer.
+/// A member of a Raft group: a node together with its database. A node whose database was wiped is another peer.
 package struct RaftPeer: Hashable, Sendable, Comparable, WireRecord {
     package let node: NodeID
     package let store: StoreID
@@ -16,11 +16,11 @@ package struct RaftPeer: Hashable, Sendable, Comparable, WireRecord {
 /// One entry of a partition's log.
 package struct RaftEntry: Sendable, Equatable {
     package enum Kind: UInt8, Sendable {
-        /// At the start of a term; no payload.
+        /// An entry without a payload, such as the one with which a leader begins its term.
         case noop = 0
         /// A command of the state machine, which Raft does not look into.
         case command = 1
-        /// A `RaftConfiguration`, encoded: in force from when it is appended.
+        /// An encoded `RaftConfiguration`, which is in force as soon as it is appended.
         case configuration = 2
     }
     package var index: UInt64
@@ -34,11 +34,11 @@ package struct RaftEntry: Sendable, Equatable {
         self.payload = payload
     }
 
-    /// Approximate size in memory: the payload's whole capacity, plus the overhead of the entry, the buffer and the
-    /// allocator.
+    /// The entry's approximate size in memory: the payload's whole capacity, plus the overhead of the entry, the buffer
+    /// and the allocator.
     package var heldBytes: Int { payload.storageCapacity + 144 }
 
-    /// Nil if the entry is of another kind or cannot be decoded.
+    /// The configuration in the payload, or nil if the entry is of another kind or cannot be decoded.
     package var configuration: RaftConfiguration? { kind == .configuration ? try? .decoded(payload) : nil }
 
 }
@@ -58,11 +58,11 @@ extension RaftEntry: WireValue, BinaryCodable {
     }
 }
 
-/// Who belongs to a Raft group. Changed one membership at a time.
+/// The members of a Raft group. A new configuration changes only one member at a time.
 package struct RaftConfiguration: Sendable, Equatable, WireRecord, BinaryCodable {
     package var voters: [RaftPeer]
     package var learners: [RaftPeer]
-    /// Peers that were removed: they never come back, since their disk may have forgotten a vote.
+    /// The peers that were removed. They may never come back, since their disk may have forgotten a vote.
     package var tombstones: [RaftPeer]
     package init(voters: [RaftPeer], learners: [RaftPeer] = [], tombstones: [RaftPeer] = []) {
         self.voters = voters.sorted()
@@ -75,7 +75,7 @@ package struct RaftConfiguration: Sendable, Equatable, WireRecord, BinaryCodable
     }
 }
 
-/// What must be on disk before a vote or an answer leaves: Raft's term and vote.
+/// Raft's term and vote, which must be on disk before the peer sends a vote or a response.
 package struct RaftHardState: Sendable, Equatable {
     package var term: UInt64
     package var vote: RaftPeer?

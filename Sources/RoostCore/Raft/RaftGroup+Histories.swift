@@ -1,25 +1,29 @@
-/// Two histories: a majority that has forgotten committed entries has elected a leader without them (decision 0043).
+/// Handles a group with two histories, which means two contradicting sequences of committed entries. This happens when
+/// a majority that has forgotten committed entries elects a leader without them. See
+/// docs/internals/decisions/0043-two-histories.md.
 ///
-/// A peer that finds such a leader makes it a *rival*. It neither follows a rival nor votes for it, so whichever history
-/// has a majority goes on, and no committed entry of the other is overwritten. The shell has rivals exchange their
-/// `history`, until they agree or one of them `isOutvoted`.
+/// A peer that finds such a leader makes it a *rival*. It neither follows a rival nor votes for it, so whichever
+/// history has a majority goes on, and no committed entry of the other is overwritten. The code that drives this group
+/// has rivals exchange their `history`, until they agree or one of them `isOutvoted`, because the other keeps leading a
+/// majority.
 extension RaftGroup {
     struct Rival: Sendable {
         let peer: RaftPeer
-        /// The last entry that was committed here when the peer became a rival.
+        /// The last entry that this replica had committed when the peer became a rival.
         let index: UInt64
         let term: UInt64
-        /// Since when it has said, each time, that it leads.
+        /// The time since which every report from the rival has said that it leads.
         var leadsSince: UInt64?
     }
 
-    /// The peers that hold another history, unless a committed entry has removed them.
+    /// The peers that hold another history, except those that a committed entry has removed from the group.
     package var rivalPeers: [RaftPeer] { rivals.map(\.peer).filter { !isTombstone($0) } }
 
-    /// This peer has a rival, and no leader has yet committed anything on top of its own history in this term.
+    /// Whether this peer has a rival, and no leader has yet committed anything on top of this peer's history in the
+    /// current term.
     package var hasDiverged: Bool { !rivals.isEmpty && !isHistoryConfirmed && !rivalPeers.isEmpty }
 
-    /// What is committed here is known to be the history of the present leader.
+    /// Whether this replica's committed entries are known to be the history of the current leader.
     package var isHistoryConfirmed: Bool { leader != nil && log.term(at: commitIndex) == term }
 
     package var history: RaftHistory { RaftHistory(committed, leads: role == .leader && commitIndex >= termStart) }
@@ -28,7 +32,8 @@ extension RaftGroup {
 
     func isRival(_ peer: RaftPeer) -> Bool { rivals.contains { $0.peer == peer } }
 
-    /// The last committed entry, with the terms before it. This takes time, so ask only when something does not match.
+    /// The last committed entry, with the terms of the entries before it. Computing this takes time, so use it only
+    /// when something does not match.
     var committed: RaftBase { log.base(at: commitIndex) ?? RaftBase() }
 
     var comparesHistories: Bool { !options.planted.contains(.historiesNotCompared) }
@@ -43,22 +48,24 @@ extension RaftGroup {
             isInStep = false
             becomeFollower(term: term, leader: nil, now, &actions)
         } else if role == .leader {
-            // A sleeping leader would not notice that it has lost its majority.
+            // The leader of an idle, hibernating group would not notice that it has lost its majority.
             wake(now, &actions)
         }
     }
 
     mutating func compare(_ history: RaftHistory, of peer: RaftPeer, _ now: UInt64, _ actions: inout [Action]) {
-        let theirs: RaftBase = history.committed
+        let theirs = history.committed
         guard committed.contradicts(theirs) else {
-            // A rival may have had only uncommitted entries against this history, and have given them up since.
+            // A rival may have contradicted this history only with uncommitted entries, and have dropped those since.
+            // It is then no longer a rival.
             return rivals.removeAll { $0.peer == peer && theirs.term(at: $0.index) == $0.term }
         }
         diverge(from: peer, now, &actions)
         guard let place = rivals.firstIndex(where: { $0.peer == peer }) else { return }
         let since: UInt64? = history.leads ? rivals[place].leadsSince ?? now : nil
         rivals[place].leadsSince = since
-        // A leader without a majority steps down within one election timeout, so it cannot keep up its claim.
+        // A leader without a majority steps down within one election timeout, so a rival that leads for this long has a
+        // majority.
         if let since, now >= since + 3 * options.electionTimeout { isOutvoted = true }
     }
 }
@@ -68,7 +75,7 @@ package struct RaftHistory: Sendable, Equatable, WireRecord {
     private var index: UInt64
     private var term: UInt64
     private var terms: [RaftTermRun]
-    /// It leads, and has committed an entry of its term.
+    /// Whether the replica is the leader, and has committed an entry of its term.
     package private(set) var leads: Bool
 
     package init(_ committed: RaftBase, leads: Bool) {

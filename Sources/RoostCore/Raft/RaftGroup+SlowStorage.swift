@@ -1,17 +1,25 @@
 internal import NIOCore
 
-/// A leader applies only entries that it has synced itself, so its group is no quicker than its disk. When that hangs,
-/// the leader hands over, but only on evidence that this helps: a majority of the voters, not counting itself, must
-/// confirm a new entry without reporting a slow disk, and its own disk must still be waiting afterwards. Disks that pause
-/// together also resume together, so they give no such evidence.
+/// Moves leadership away from a slow disk.
+///
+/// A leader applies only entries that it has synced itself, so its group is no quicker than its disk. When that disk
+/// hangs, the leader hands over, but only on evidence that this helps: a majority of the voters, not counting itself,
+/// must confirm a new entry without reporting a slow disk, and its own disk must still be waiting afterwards. Disks
+/// that pause together also resume together, so they give no such evidence.
 extension RaftGroup {
-    /// A single tick could fall between the moments at which two disks resume.
+    /// The evidence must hold for this many ticks of the node's timer. A single tick could fall between the moments at
+    /// which two disks resume.
     private static let ticksOfEvidence: Int = 2
 
-    /// The node calls this at each of its ticks during a stall.
-    /// - Parameter isWaiting: whether the disk is late right now. A stall outlasts that by some seconds.
+    /// Reports whether this replica's disk is stalled. The node calls this at each of its ticks during a stall.
+    /// - Parameter isWaiting: whether a write is overdue right now. `isSlow` stays true for some seconds longer than
+    ///   that.
     mutating func setStorageSlow(_ isSlow: Bool, isWaiting: Bool, _ now: UInt64, _ actions: inout [Action]) {
-        if isSlow != isStorageSlow { (isStorageSlow, pacingIndex, skippedElections) = (isSlow, nil, 0) }
+        if isSlow != isStorageSlow {
+            isStorageSlow = isSlow
+            pacingIndex = nil
+            skippedElections = 0
+        }
         if !isWaiting, !isOutpaced { pacingIndex = nil }
         outpacedTicks = areOthersQuick ? outpacedTicks + 1 : 0
         if isOutpaced { return handOver(now, &actions) }
@@ -24,8 +32,8 @@ extension RaftGroup {
 
     var isOutpaced: Bool { outpacedTicks >= Self.ticksOfEvidence && areOthersQuick }
 
-    /// Whether the other voters have shown that they can commit without this leader's disk. One that is unreachable
-    /// gets the benefit of the doubt, because the fault may be this machine's too.
+    /// Whether the other voters have shown that they can commit without this leader's disk. An unreachable voter gets
+    /// the benefit of the doubt, because the fault may be this machine's too.
     private var areOthersQuick: Bool {
         guard let pacingIndex else { return false }
         let quick: Int = peers.count { isFit($0) && $0.match >= pacingIndex }

@@ -1,14 +1,16 @@
 package import NIOCore
 
-/// Proofs of leadership that whoever asks gathers beside a read: see decision 0047.
+/// Lets the node that requests a read gather the proof of leadership itself, in parallel with the read. See
+/// docs/internals/decisions/0047-the-asker-gathers-the-proof.md.
 ///
-/// A leader's answer is current if no later leader was elected before the read began. That is so if a majority of the
+/// A leader's result is current if no later leader was elected before the read began. That is so if a majority of the
 /// voters were each still in the leader's term at some moment after the read began. The order of those moments does not
-/// matter. So the leader answers at once with a `claim` about a second voter, the *witness*, and the asker accepts the
-/// answer if that voter's `testimony` `confirms` it. Neither function changes the group, so a sleeping one sleeps on.
+/// matter. So the leader returns its result at once, with a `claim` about a second voter, the *witness*. The requesting
+/// node accepts the result if that voter's `testimony` `confirms` the claim. Neither a claim nor a testimony changes
+/// the group, so an idle, hibernating group is not woken.
 extension RaftGroup {
-    /// What the voter on this node must testify to prove an answer as of `commitIndex`. Nil if its word would not be
-    /// enough, or if `commitIndex` may be behind that of an earlier leader.
+    /// Returns what the voter on `node` must testify to prove that a result as of `commitIndex` is current. Returns nil
+    /// if that voter and the leader are not a majority, or if `commitIndex` may be behind that of an earlier leader.
     package func claim(witnessedOn node: NodeID) -> RaftTestimony? {
         guard role == .leader, isVoter, !lacksState, commitIndex >= termStart,
             RaftQuorum.size(voters: configuration.voters.count) == 2,
@@ -17,14 +19,15 @@ extension RaftGroup {
         return RaftTestimony(replica: peers[place].peer.store, term: term)
     }
 
-    /// Nil unless this peer accepts a leader for its term, which it never does if that is a rival. The term need not be
-    /// synced: a restart can take it back only if no vote was given in it.
+    /// This peer's testimony, or nil unless it accepts a leader for its term. It never accepts a leader whose log
+    /// contradicts its own committed entries. The term need not be synced to disk, because a restart can take the term
+    /// back only if no vote was given in it.
     package var testimony: RaftTestimony? { leader == nil ? nil : RaftTestimony(replica: me.store, term: term) }
 }
 
 /// States that a replica accepts the leader of a term, and is in no later one.
 package struct RaftTestimony: Sendable, Equatable {
-    /// A replica that was wiped or renewed has another identity, and has forgotten its votes.
+    /// The id of the replica. A replica that was wiped or renewed has forgotten its votes, and has another id.
     package let replica: StoreID
     package let term: UInt64
 
@@ -33,7 +36,7 @@ package struct RaftTestimony: Sendable, Equatable {
         self.term = term
     }
 
-    /// The claim and the testimony must both have been made after the read began.
+    /// Whether this testimony confirms the leader's claim. Both must have been made after the read began.
     package func confirms(_ claim: RaftTestimony, planted: PlantedFaults = []) -> Bool {
         replica == claim.replica && (term == claim.term || planted.contains(.witnessTermIgnored))
     }

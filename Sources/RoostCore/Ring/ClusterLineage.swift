@@ -1,16 +1,18 @@
-/// Orders clusters of one name. A restore and a recovery make a cluster that replaces another, and its id says so: it is
-/// a UUID of version 7, whose time field is higher than that of the cluster it replaces. Any other id counts as 0.
+/// Orders clusters that have the same name. A restore or a recovery makes a new cluster that replaces another, and the
+/// new cluster's id shows that: it is a UUID of version 7, whose time field is higher than that of the replaced
+/// cluster. An id of any other version counts as having the time 0.
 package enum ClusterLineage {
-    /// The id of the cluster that replaces `former`.
+    /// Returns the id of the cluster that replaces `former`.
     /// - Parameters:
-    ///   - unique: a UUID that supplies the other bits.
-    ///   - milliseconds: since 1970. It orders two restores of one backup.
+    ///   - unique: a UUID that supplies the bits outside the time field.
+    ///   - milliseconds: the current time since 1970, which orders two restores of the same backup.
     package static func successor(of former: UUID128, unique: UUID128, milliseconds: UInt64 = 0) -> UUID128 {
         let time: UInt64 = min(max(rank(of: former) + 1, milliseconds), 1 << 48 - 1)
         return UUID128(high: time << 16 | 0x7000 | unique.high & 0x0fff, low: unique.low)
     }
 
-    /// False in both directions for two clusters that were founded separately.
+    /// Whether the cluster `id` replaces the cluster `other`. This is false in both directions for two clusters that
+    /// were founded separately.
     package static func replaces(_ id: UUID128, _ other: UUID128) -> Bool { rank(of: id) > rank(of: other) }
 
     /// Whether a restore made this cluster within a day of the given time, in milliseconds since 1970.

@@ -1,7 +1,8 @@
 package import NIOCore
 
-/// The place of the newest configuration entry that a replica knows to be committed, and the members in force there.
-/// These may be one change ahead.
+/// The index and term of the newest Raft configuration entry that a replica knows to be committed, and the members that
+/// are in force at that replica. The members may be one change ahead of that entry, because a configuration is in force
+/// before it is committed.
 package struct CommittedConfiguration: Sendable, Equatable {
     package var partition: PartitionID
     package var index: UInt64
@@ -17,7 +18,8 @@ package struct CommittedConfiguration: Sendable, Equatable {
         self.tombstones = tombstones
     }
 
-    /// Whether changes of membership can have led from `earlier` to this. A voter always leaves a tombstone.
+    /// Whether changes of membership can have led from `earlier` to this configuration. A removed voter is always
+    /// listed in `tombstones`, and stays there.
     package func follows(_ earlier: RaftConfiguration) -> Bool {
         earlier.voters.allSatisfy { voters.contains($0) || tombstones.contains($0) }
             && Set(earlier.tombstones).isSubset(of: tombstones)

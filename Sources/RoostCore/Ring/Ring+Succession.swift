@@ -1,6 +1,7 @@
 extension Ring {
-    /// Whether changes can have led from `earlier` to this ring. A node that ran on an old copy of its directory may
-    /// have counted its version up without the changes that the others have made.
+    /// Whether changes of membership can have led from `earlier` to this ring, which is the cluster's member list.
+    /// Comparing versions is not enough: a node that ran on an old copy of its data directory may have raised its
+    /// ring's version without the changes that the other nodes have made.
     package func follows(_ earlier: Ring) -> Bool {
         guard replication != nil || earlier.replication == nil else { return false }
         let mayHaveForgotten = removed.count >= Self.maxRemoved - 1

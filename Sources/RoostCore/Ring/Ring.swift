@@ -1,13 +1,15 @@
 package import NIOCore
 
-/// The cluster's member list. Changes are entries of partition 0, so its versions have one order. It states the goal:
-/// each partition's Raft configuration says where replicas really are, and follows the ring.
+/// The cluster's member list. Its changes are log entries of partition 0, so its versions have one order. The ring
+/// states where replicas should be. Each partition's Raft configuration says where they really are, and is changed to
+/// follow the ring.
 package struct Ring: Sendable, Equatable {
-    /// 1 as founded, then one more with each change.
+    /// The version is 1 when the cluster is founded, and rises by one with each change.
     package var version: UInt64
-    /// Sorted by node. Removed members stay listed, so that they can be told of their removal.
+    /// The members, sorted by node. Removed members stay listed, so that they can be told of their removal.
     package var members: [RingMember]
-    /// Copies of each partition. Nil until an operator changes the number of the founding record.
+    /// The number of replicas of each partition. It is nil until an operator changes the number with which the cluster
+    /// was founded.
     package var replication: UInt16?
     package init(version: UInt64, members: [RingMember], replication: UInt16? = nil) {
         self.version = version
@@ -17,7 +19,8 @@ package struct Ring: Sendable, Equatable {
 }
 
 extension Ring: WireValue, BinaryCodable {
-    /// An empty ring of version 0, which no cluster has, announces `replication`. Protocol version 1 cannot read that.
+    /// Encodes the ring. If `replication` is set, it comes first, behind a marker: an empty ring of version 0, which no
+    /// cluster has. Nodes that speak only version 1 of the peer protocol cannot read that marker.
     package func encode(into buffer: inout ByteBuffer) {
         if let replication {
             buffer.write(UInt64(0), [RingMember]())
@@ -40,30 +43,33 @@ extension Ring: WireValue, BinaryCodable {
     }
 }
 
+/// One node in the cluster's member list.
 package struct RingMember: Sendable, Equatable {
     package enum State: UInt8, Sendable, Hashable, CaseIterable {
         case active = 0
-        /// It gives its replicas away, and goes when it has none left.
+        /// The node is handing its replicas to other nodes, and is removed when it has none left.
         case leaving = 1
-        /// It left, or was taken out; whatever comes from it is refused.
+        /// The node has left or was taken out. Whatever it sends is refused.
         case removed = 2
         package var name: String { "\(self)" }
     }
     package var node: NodeID
-    /// A name or an address, without port.
+    /// The node's host name or IP address, without a port.
     package var host: String
     package var peerPort: UInt16
-    /// 0 if they are not known.
+    /// The ports for clients and for administration are 0 if they are not known.
     package var clientPort: UInt16
     package var adminPort: UInt16
     package var state: State
-    /// The highest version of the peer protocol that its build speaks.
+    /// The highest version of the peer protocol that the node's build speaks.
     package var speaks: UInt16
-    /// The version in which its state changed last.
+    /// The version of the ring in which this member's `state` last changed.
     package var since: UInt64
-    /// The version in which it last announced a new address, or 0. That address overrides `cluster.json`.
+    /// The version of the ring in which the node last announced a new address, or 0. An announced address overrides the
+    /// one in `cluster.json`.
     package var moved: UInt64
-    /// What fails together with it, such as a rack. Empty: its host.
+    /// The name of the group of machines that may fail together with this node, such as a rack. If it is empty, the
+    /// node's host is its zone.
     package var zone = ""
     package init(
         node: NodeID, host: String, peerPort: UInt16, clientPort: UInt16, adminPort: UInt16, state: State = .active,
@@ -106,18 +112,18 @@ extension RingMember: WireValue {
 }
 
 extension Ring {
-    /// Members that are not removed.
+    /// The most members that a ring has, not counting removed ones.
     package static let maxMembers = 128
-    /// Removed ones that are remembered; then the oldest are forgotten.
+    /// The most removed members that are remembered. Beyond this number, the oldest are forgotten.
     package static let maxRemoved = 192
 
     package subscript(node: NodeID) -> RingMember? { members.first { $0.node == node } }
-    /// Those that should hold replicas.
+    /// The nodes that should hold replicas.
     package var active: [NodeID] { members.filter { $0.state == .active }.map(\.node) }
-    /// Members that are active or leaving.
+    /// The members that are active or leaving.
     package var present: [RingMember] { members.filter { $0.state != .removed } }
-    /// The highest protocol version that all members speak. Nothing newer is proposed or sent. It never decreases,
-    /// because logs may already contain entries of that version.
+    /// The highest protocol version that all members speak. Nothing of a newer version is proposed or sent. This
+    /// version never decreases, because logs may already contain entries that need it.
     package var speaks: UInt16 { present.map(\.speaks).min() ?? 1 }
     package var zones: [NodeID: String] {
         members.reduce(into: [:]) { $0[$1.node] = $1.effectiveZone }

@@ -1,7 +1,9 @@
 public import NIOCore
 
-/// An optional field of a released record, and a newer field behind it. A second bit in the flag of the first announces
-/// the second, so a record without that has the bytes that it has always had.
+/// Adds a newer optional field to a wire format that is already released, behind an existing optional field.
+///
+/// The existing field begins with a flag byte that says whether it is present. A second bit in that byte says whether
+/// the newer field follows. So a record without the newer field keeps its released encoding.
 public struct Widened<First: WireValue, Second: WireValue>: WireValue {
     public var first: First?
     public var second: Second?
@@ -24,7 +26,8 @@ public struct Widened<First: WireValue, Second: WireValue>: WireValue {
     }
 }
 
-/// A flag of a released record, and a newer field behind it, which the flag's second bit announces.
+/// Adds a newer optional field to a released wire format, behind an existing Boolean. A second bit in the Boolean's
+/// byte says whether the newer field follows.
 public struct WidenedFlag<Second: WireValue>: WireValue {
     public var first: Bool
     public var second: Second?
@@ -34,7 +37,7 @@ public struct WidenedFlag<Second: WireValue>: WireValue {
         self.second = second
     }
 
-    /// Leaves the newer field out while it has its default.
+    /// Leaves the newer field out if it equals its default value, `usual`.
     @inlinable public init(_ first: Bool, _ second: Second, unless usual: Second) where Second: Equatable {
         self.init(first, second == usual ? nil : second)
     }

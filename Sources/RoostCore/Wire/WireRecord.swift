@@ -1,8 +1,9 @@
 public import NIOCore
 
-/// A record that lists its fields once, in wire order, and gets its codec from that list.
+/// A record that lists its fields once, in the order of their binary encoding, and gets its encoder and decoder from
+/// that list.
 ///
-/// Types that are encoded for every message have hand-written codecs, which saves a few hundred nanoseconds.
+/// Types that are encoded for every message have hand-written codecs instead, which saves a few hundred nanoseconds.
 public protocol WireRecord: WireValue {
     associatedtype Fields: WireFields where Fields.Record == Self
     static var fields: Fields { get }
@@ -21,6 +22,7 @@ public protocol WireFields<Record> {
     func read(from source: inout some WireSource) throws(PeerCodecError) -> Record
 }
 
+/// The fields of a record, given by a function that takes the record apart and a function that builds it.
 public struct FieldList<Record, each Field: WireValue>: WireFields {
     @usableFromInline let values: (Record) -> (repeat each Field)
     @usableFromInline let make: (repeat each Field) -> Record
@@ -48,7 +50,7 @@ extension WireEmpty {
     public init(reading buffer: inout some WireSource) throws(PeerCodecError) { self.init() }
 }
 
-/// An enumeration of one byte.
+/// An enumeration that is encoded as one byte.
 public protocol WireTag: WireValue, RawRepresentable where RawValue == UInt8 {}
 
 extension WireTag {

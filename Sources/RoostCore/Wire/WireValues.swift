@@ -66,7 +66,7 @@ extension Bool: WireValue {
     }
 }
 
-/// Counts, places and limits.
+/// A `UInt32` is encoded with a variable length, which suits counts, positions and limits.
 extension UInt32: WireValue {
     @inlinable public func encode(into buffer: inout ByteBuffer) { buffer.writeVarint(self) }
     @inlinable public init(reading buffer: inout some WireSource) throws(PeerCodecError) {
@@ -74,7 +74,7 @@ extension UInt32: WireValue {
     }
 }
 
-/// Sequence numbers, indexes, terms and versions.
+/// A `UInt64` is encoded with a variable length, which suits sequence numbers, indexes, terms and versions.
 extension UInt64: WireValue {
     @inlinable public func encode(into buffer: inout ByteBuffer) { buffer.writeVarint(self) }
     @inlinable public init(reading buffer: inout some WireSource) throws(PeerCodecError) {
@@ -82,7 +82,7 @@ extension UInt64: WireValue {
     }
 }
 
-/// A random number, always encoded in eight bytes.
+/// A number that is always encoded in eight bytes, which suits random numbers.
 public struct WireWord: WireValue {
     public var value: UInt64
     @inlinable public init(_ value: UInt64) { self.value = value }
@@ -92,7 +92,7 @@ public struct WireWord: WireValue {
     }
 }
 
-/// Times.
+/// An `Int64` is always encoded in eight bytes, which suits times.
 extension Int64: WireValue {
     @inlinable public func encode(into buffer: inout ByteBuffer) { buffer.writeInteger(self) }
     @inlinable public init(reading buffer: inout some WireSource) throws(PeerCodecError) {
@@ -100,7 +100,7 @@ extension Int64: WireValue {
     }
 }
 
-/// Limited to `WireBounds.text`.
+/// A string may have at most `WireBounds.text` bytes.
 extension String: WireValue {
     @inlinable public func encode(into buffer: inout ByteBuffer) { buffer.writeText(self) }
     @inlinable public init(reading buffer: inout some WireSource) throws(PeerCodecError) {
