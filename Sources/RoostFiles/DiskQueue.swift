@@ -2,20 +2,21 @@ internal import Dispatch
 internal import NIOConcurrencyHelpers
 internal import RoostServer
 
-/// Runs blocking calls to the disk one after the other. A call that hangs cannot be interrupted, so its caller and all
-/// who wait behind it get an error instead, and can turn to another node.
+/// Runs blocking disk operations one after the other. An operation that hangs cannot be interrupted, so its caller and
+/// all who wait behind it get an error instead, and can turn to another node.
 final class DiskQueue: Sendable {
     private struct State {
-        /// How to fail each call that has not been answered, by its number.
+        /// For each operation whose caller is still waiting, a closure that gives the caller an error. The key is the
+        /// operation's number.
         var waiting: [Int: @Sendable () -> Void] = [:]
         var lastNumber: Int = 0
-        /// The ticks for which callers have waited since a call last ended.
+        /// The number of ticks for which callers have waited since an operation last ended.
         var ticks: Int = 0
 
         var isHung: Bool { ticks >= maxTicks }
     }
 
-    /// The disk counts as hung if no call ends for this many ticks.
+    /// The disk counts as hung if no operation ends for this many ticks, which are a second each.
     static let maxTicks: Int = 10
     static let hung: Disk.Failure = .failed("the disk hangs")
 
@@ -26,10 +27,11 @@ final class DiskQueue: Sendable {
 
     var isHung: Bool { state.withLockedValue(\.isHung) }
 
-    /// Runs a call for which nobody waits.
+    /// Queues an operation for which nobody waits.
     func enqueue(_ body: @escaping @Sendable () -> Void) { queue.async(execute: body) }
 
-    /// While the disk hangs, this fails at once. A call that was under way when it failed may still take effect.
+    /// Runs an operation and returns its result. While the disk hangs, this throws at once. An operation that had
+    /// already begun when its caller got the error may still take effect.
     func run<Value: Sendable>(_ body: @escaping @Sendable () throws -> Value) async throws -> Value {
         try await withCheckedThrowingContinuation { continuation in
             let number: Int? = state.withLockedValue { state in
@@ -40,9 +42,9 @@ final class DiskQueue: Sendable {
             }
             guard let number else { return continuation.resume(throwing: Self.hung) }
             queue.async { [state] in
-                let isWanted: Bool = state.withLockedValue { $0.waiting[number] != nil }
+                let isWanted = state.withLockedValue { $0.waiting[number] != nil }
                 let result: Result<Value, any Error> = isWanted ? Result(catching: body) : .failure(Self.hung)
-                let isAwaited: Bool = state.withLockedValue { state in
+                let isAwaited = state.withLockedValue { state in
                     state.ticks = 0
                     return state.waiting.removeValue(forKey: number) != nil
                 }
@@ -51,7 +53,8 @@ final class DiskQueue: Sendable {
         }
     }
 
-    /// Call it once a second. It counts ticks instead of reading a clock, so a process that stood still blames no disk.
+    /// Call this once a second. The queue counts ticks instead of reading a clock, so that a process that was paused
+    /// does not blame the disk.
     func tick() {
         let failures: [@Sendable () -> Void] = state.withLockedValue { state in
             if !state.waiting.isEmpty { state.ticks += 1 }

@@ -3,19 +3,19 @@ internal import NIOConcurrencyHelpers
 internal import NIOCore
 internal import RoostServer
 
-/// The parts of one download after its first. From a bucket it reads ahead while there is memory for that, because each
-/// request may wait 200 ms for its first byte.
+/// Supplies the parts of one download that follow its first part. If the file is in an S3 bucket, it reads ahead while
+/// there is memory for that, because each request to the bucket may wait 200 ms for its first byte.
 struct FileDownload: Sendable {
-    /// The most that one request reads.
+    /// The most bytes that one request to the bucket reads.
     static let maxAhead = 2 << 20
 
     let ticket: FileTicket
     let store: FileStore
-    /// For what all downloads have read ahead.
+    /// The memory budget that all downloads share for the bytes that they have read ahead.
     let memory: CallMemory
     private let ahead = NIOLockedValueBox<(bytes: ByteBuffer, share: CallMemory.Share?)>((ByteBuffer(), nil))
 
-    /// The beginning of the range, which must begin where the last part ended.
+    /// Returns the next part, which is the first bytes of `range`. The range must begin where the previous part ended.
     func next(_ range: Range<Int>) async throws -> ByteBuffer {
         if ahead.withLockedValue({ $0.bytes.readableBytes == 0 }) {
             do { try await refill(range) } catch {
@@ -32,7 +32,8 @@ struct FileDownload: Sendable {
 
     private func refill(_ range: Range<Int>) async throws {
         ahead.withLockedValue { $0 = (ByteBuffer(), nil) }
-        // Half a second's worth: the request then takes no longer than the user's rate makes them wait anyway.
+        // This reads what the user may download in half a second. The request then takes no longer than the user's rate
+        // limit would make them wait anyway.
         let wanted = min(range.count, Self.maxAhead, store.pace.bytesPerSecondUser / 2)
         let readsAhead = store.bucket != nil && wanted > S3Bucket.readSize
         let share: CallMemory.Share? = readsAhead ? try? memory.take(wanted, for: ticket.user) : nil

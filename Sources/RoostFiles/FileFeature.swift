@@ -9,7 +9,7 @@ extension ServerFeature {
         imports: { $0.as(FileCommand.self) != nil })
 }
 
-/// The section `files`.
+/// Reads the section `files` of the cluster's configuration.
 private enum FileKeys {
     private static var knobs: [ConfigKnob<FileConfig>] {
         [
@@ -34,7 +34,8 @@ private enum FileKeys {
         return files
     }
 
-    /// What it leaves out is empty here, and comes from the node's environment.
+    /// Reads the section `files.s3`. Settings that the section leaves out stay empty here, and come from the node's
+    /// environment variables later.
     private static func s3(_ value: ConfigValue) throws(ConfigError) -> S3Config {
         let section = try value.section()
         let endpoint = try section.take("endpoint")?.string(S3Address.endpointRule) { S3Address.parts(of: $0) != nil }
@@ -63,6 +64,8 @@ private enum FileKeys {
         let reason = "is missing or empty: set both access_key and secret_key, or neither to use the environment's"
         guard let id, !id.isEmpty else { throw section.failure("access_key", reason) }
         guard let secret, !secret.isEmpty else { throw section.failure("secret_key", reason) }
-        (settings.accessKey, settings.secretKey, settings.sessionToken) = (id, secret, token == "" ? nil : token)
+        settings.accessKey = id
+        settings.secretKey = secret
+        settings.sessionToken = token == "" ? nil : token
     }
 }

@@ -6,14 +6,15 @@ package import RoostModel
 internal import RoostNode
 internal import RoostServer
 
-/// Reads parts of files for another feature, with a user's rights and at that user's download rate.
+/// Lets other features of the server read parts of uploaded files, with a user's permissions and at that user's
+/// download rate.
 package final class FileReader: Sendable {
     private let store: NIOLockedValueBox<FileStore?> = NIOLockedValueBox(nil)
 
-    /// `TransferRoutes` owns the store, and names it here once it has started.
+    /// Sets the store to read from. `TransferRoutes` owns the store, and calls this once it has started.
     func readFiles(in store: FileStore) { self.store.set(store) }
 
-    /// The whole range is held in memory, so the caller keeps it small.
+    /// Returns a range of a file's bytes. The whole range is held in memory, so the caller must keep it small.
     package func read(_ range: Range<Int>, of file: FileID, for user: UserID) async throws -> [UInt8] {
         guard let store = store.value else { throw Problem(Rejection.unavailable) }
         let size = try await store.node.ask(FileRead(file, for: user)).size

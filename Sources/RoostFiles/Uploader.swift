@@ -6,7 +6,7 @@ package import RoostModel
 internal import RoostNode
 internal import RoostServer
 
-/// Begins the uploads of users, and stores the files that another feature has made for a user.
+/// Begins users' uploads, and stores the files that other features of the server make for a user.
 package final class Uploader: Sendable {
     /// A user may upload this many files a day, however small they are.
     private static let filesPerDay: Double = 10_000
@@ -18,10 +18,11 @@ package final class Uploader: Sendable {
 
     package var isEnabled: Bool { node.configuration.features.files.maxFileBytes > 0 }
 
-    /// `TransferRoutes` owns the store, and names it here once it has started.
+    /// Sets the store for the files. `TransferRoutes` owns the store, and calls this once it has started.
     func keepFiles(in store: FileStore) { self.store.set(store) }
 
-    /// The id is in the user's partition, so that one log sees all their uploads and can hold them to their allowance.
+    /// Returns a new file id that hashes to the user's own partition. So one replicated log sees all of a user's
+    /// uploads, and can enforce their daily allowance.
     func makeID(for user: UserID) -> FileID {
         let count = node.configuration.partitions
         var generator = SystemRandomNumberGenerator()
@@ -31,7 +32,7 @@ package final class Uploader: Sendable {
         }
     }
 
-    /// Checks the description of a file, and charges it to the user's allowance.
+    /// Checks the description of a file, and charges the file to the user's daily allowance.
     func announce(_ attachment: Attachment, by user: UserID) async throws(Problem) {
         guard isEnabled else { throw .forbidden("uploads are turned off on this server") }
         let settings = node.configuration.features.files
@@ -57,7 +58,7 @@ package final class Uploader: Sendable {
         guard let record = try await node.ask(FilesRead(among: [attachment.file])).first else {
             throw Problem(.unknownFile)
         }
-        var rest: ByteBuffer = bytes
+        var rest = bytes
         try await store.upload(record) { rest.readSlice(length: $0) ?? ByteBuffer() }
         return attachment
     }

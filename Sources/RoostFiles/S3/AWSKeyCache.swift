@@ -2,7 +2,8 @@ internal import NIOConcurrencyHelpers
 internal import RoostModel
 internal import RoostServer
 
-/// Keeps the keys of a source, and renews them before they expire. Times are microseconds since 1970.
+/// Caches the AWS access keys that a source provides, and renews them before they expire. Times are microseconds since
+/// 1970.
 struct AWSKeyCache: Sendable {
     private struct Entry {
         var keys: Result<AWSKeys, S3Failure>
@@ -11,12 +12,16 @@ struct AWSKeyCache: Sendable {
         init(_ loaded: Result<AWSKeys, S3Failure>, replacing former: AWSKeys?, now: Int64) {
             let second: Int64 = 1_000_000
             if case .success(let new) = loaded {
-                // Half way through their life. A file does not say how long that is.
-                (keys, renewsAt) = (loaded, now + max(second, new.expiresAt.map { ($0 - now) / 2 } ?? 60 * second))
+                // Keys are renewed halfway through their lifetime. Keys without an expiry time, such as those from a
+                // file, are loaded again after a minute.
+                keys = loaded
+                renewsAt = now + max(second, new.expiresAt.map { ($0 - now) / 2 } ?? 60 * second)
             } else if let former, former.expiresAt ?? .max > now {
-                (keys, renewsAt) = (.success(former), now + 10 * second)
+                keys = .success(former)
+                renewsAt = now + 10 * second
             } else {
-                (keys, renewsAt) = (loaded, now + second)
+                keys = loaded
+                renewsAt = now + second
             }
         }
     }
@@ -27,13 +32,14 @@ struct AWSKeyCache: Sendable {
     private let entry = NIOLockedValueBox<Entry?>(nil)
     private let renewals = CallGate(atOnce: 1, share: 4_096)
 
-    /// - Parameter refused: keys that S3 no longer takes. They are returned again if the source has no others.
+    /// Returns the cached keys, or loads new ones if those are due for renewal.
+    /// - Parameter refused: keys that S3 no longer accepts. They are returned again if the source has no others.
     func keys(replacing refused: AWSKeys? = nil) async throws -> AWSKeys {
         if let keys = try cached(unless: refused) { return keys }
         return try await renewals.run(for: .everybody) {
             if let keys = try cached(unless: refused) { return keys }
             let loaded = await load()
-            // That one caller gave up says nothing about the source.
+            // A failure is not cached if the caller was cancelled, because that says nothing about the source.
             try Task.checkCancellation()
             let former = try? entry.withLockedValue { $0 }?.keys.get()
             let next = Entry(loaded, replacing: former == refused ? nil : former, now: now())

@@ -6,36 +6,37 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// What signs a request.
+/// The AWS credentials with which requests are signed.
 struct AWSKeys: Sendable, Equatable {
     var id: String
     var secret: String
-    /// Comes with temporary keys.
+    /// The session token, which only temporary keys have.
     var token: String?
-    /// RFC 3339.
+    /// When the keys expire, in the format of RFC 3339.
     var expiration: String?
 
-    /// Microseconds since 1970.
+    /// When the keys expire, in microseconds since 1970.
     var expiresAt: Int64? {
         expiration.flatMap { try? Date($0.replacing(/\.[0-9]+/, with: ""), strategy: .iso8601) }?.microseconds
     }
 }
 
-/// Where keys come from.
+/// Where the AWS credentials come from.
 enum AWSKeySource: Sendable, Equatable {
     case fixed(AWSKeys)
-    /// STS exchanges the token in a file for the keys of a role.
+    /// AWS's Security Token Service (STS) exchanges the token in a file for the keys of a role.
     case webIdentity(url: String, role: String, session: String, tokenFile: String)
-    /// The shared credentials file.
+    /// The keys are in a profile of AWS's shared credentials file.
     case file(String, profile: String)
-    /// The agent of ECS or of EKS Pod Identity.
+    /// The keys come from the credentials agent of ECS or of EKS Pod Identity.
     case container(url: String, token: String?, tokenFile: String?)
 
     private static let maxFileBytes = 1 << 20
-    /// Where ECS serves the path in `AWS_CONTAINER_CREDENTIALS_RELATIVE_URI`.
+    /// The base URL at which ECS serves the path in `AWS_CONTAINER_CREDENTIALS_RELATIVE_URI`.
     private static let ecsAgent = "http://169.254.170.2"
 
-    /// The keys of the settings, or else the first source that the environment names, in the order of AWS's own tools.
+    /// Uses the keys in the settings, or else the first source that the environment names, in the order of AWS's own
+    /// tools.
     init(_ settings: S3Config, _ environment: AWSEnvironment, region: String) throws(S3Failure) {
         let id = environment["AWS_ACCESS_KEY_ID"]
         let secret = environment["AWS_SECRET_ACCESS_KEY"]
@@ -69,7 +70,7 @@ enum AWSKeySource: Sendable, Equatable {
         }
     }
 
-    /// Reads files anew each time, because others replace them.
+    /// Loads the current keys. Files are read anew each time, because other programs replace them.
     func load(through outbound: any OutboundHTTP) async throws(S3Failure) -> AWSKeys {
         switch self {
         case .fixed(let keys): return keys
@@ -86,16 +87,16 @@ enum AWSKeySource: Sendable, Equatable {
                 method: .POST, url: url, headers: ["content-type": "application/x-www-form-urlencoded"],
                 body: ByteBuffer(string: form), allowPrivate: true)
             return try await Self.fetch(request, from: "STS", through: outbound) { body in
-                let answer = XMLText(body)
-                return { answer[$0 == "Token" ? "SessionToken" : $0] }
+                let document = XMLText(body)
+                return { document[$0 == "Token" ? "SessionToken" : $0] }
             }
         case .container(let url, var token, let tokenFile):
             if let tokenFile { token = try Self.read(tokenFile) }
             var request = OutboundRequest(method: .GET, url: url, allowPrivate: true)
             if let token { request.headers.add(name: "authorization", value: token) }
             return try await Self.fetch(request, from: "the container's agent", through: outbound) { body in
-                let answer = try? JSONBody(body)
-                return { answer?[$0] }
+                let document = try? JSONBody(body)
+                return { document?[$0] }
             }
         }
     }
@@ -104,13 +105,13 @@ enum AWSKeySource: Sendable, Equatable {
         _ request: OutboundRequest, from name: String, through outbound: any OutboundHTTP,
         fields: (ByteBuffer) -> (String) -> String?
     ) async throws(S3Failure) -> AWSKeys {
-        let call = "asking \(name) for keys"
-        let answer: OutboundResponse
-        do { answer = try await outbound.send(request) } catch { throw S3Failure(call, error: error) }
-        guard answer.isSuccess else { throw S3Failure(call, answer: answer) }
-        let field = fields(answer.body)
+        let action = "asking \(name) for keys"
+        let response: OutboundResponse
+        do { response = try await outbound.send(request) } catch { throw S3Failure(action, error: error) }
+        guard response.isSuccess else { throw S3Failure(action, answer: response) }
+        let field = fields(response.body)
         guard let id = field("AccessKeyId"), let secret = field("SecretAccessKey") else {
-            throw S3Failure(.refused, "\(call): the answer has none")
+            throw S3Failure(.refused, "\(action): the answer has none")
         }
         return AWSKeys(id: id, secret: secret, token: field("Token"), expiration: field("Expiration"))
     }
@@ -119,7 +120,7 @@ enum AWSKeySource: Sendable, Equatable {
 
     private static func read(_ path: String) throws(S3Failure) -> String {
         let file = URL(fileURLWithPath: path).resolvingSymlinksInPath()
-        // A pipe or a device might never end.
+        // Only regular files are read, because reading a pipe or a device might never end.
         let found = try? file.resourceValues(forKeys: [.isRegularFileKey, .fileSizeKey])
         guard let found, found.isRegularFile == true, found.fileSize ?? 0 <= maxFileBytes,
             let data = try? Data(contentsOf: file)

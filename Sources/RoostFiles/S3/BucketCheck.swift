@@ -4,16 +4,18 @@ internal import NIOHTTP1
 package import RoostNode
 internal import RoostServer
 
-/// What is wrong with the bucket of `files.s3`. The check only reads, so it cannot tell whether the keys may write.
+/// The result of checking the S3 bucket that the setting `files.s3` names. The check only reads, so it cannot tell
+/// whether the keys may write.
 package struct BucketCheck: Sendable, Equatable {
     package enum Severity: Sendable { case ok, warning, failure }
 
     package let severity: Severity
     package let finding: String
-    /// Empty if all is well.
+    /// What the operator should do, or an empty string if all is well.
     package let remedy: String
 
-    /// For another process than the node, which may lack the node's environment.
+    /// Checks the bucket from a process other than the node. That process may lack the node's environment variables, so
+    /// incomplete settings give only a warning.
     package static func run(_ settings: S3Config) async -> BucketCheck {
         do {
             return await run(try S3Bucket(settings, environment: ProcessInfo.processInfo.environment))
@@ -29,8 +31,9 @@ package struct BucketCheck: Sendable, Equatable {
             BucketCheck(severity: severity, finding: "bucket \(bucket.name): \(finding)", remedy: remedy)
         }
         do {
-            let answer = try await ask(bucket, key: bucket.prefix + "roost-check-\(UUID())")
-            guard answer.status == 404, answer.body.readableBytes == 0 || XMLText(answer.body)["Code"] != nil else {
+            let response = try await ask(bucket, key: bucket.prefix + "roost-check-\(UUID())")
+            guard response.status == 404, response.body.readableBytes == 0 || XMLText(response.body)["Code"] != nil
+            else {
                 return result(
                     .failure, "\(bucket.client.address.host) does not answer like S3",
                     "Set files.s3.endpoint to the address of the S3 API.")

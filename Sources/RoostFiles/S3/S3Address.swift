@@ -2,20 +2,21 @@ internal import Foundation
 internal import RoostNode
 internal import RoostServer
 
-/// Where the requests for a bucket go.
+/// The parts of the URL to which the requests for a bucket go, and the bucket's region.
 struct S3Address: Sendable, Equatable {
     static let endpointRule = "must be an address such as https://s3.example or https://example.com/storage/s3"
 
     let scheme: String
-    /// With the port, if there is one.
+    /// The host name, followed by the port if there is one.
     let host: String
-    /// The bucket's path, without a final slash. Empty if the host says it all.
+    /// The bucket's path, without a final slash. It is empty if the host alone identifies the bucket.
     let path: String
     let region: String
 
-    /// What is empty in `settings` comes from `environment`, or else is that of AWS.
+    /// Values that are empty in `settings` come from `environment`, or else from AWS's defaults.
     init(_ settings: S3Config, _ environment: AWSEnvironment) throws(S3Failure) {
-        // Settings with an endpoint and keys are complete. Variables meant for backups must not change them.
+        // Settings with an endpoint and keys are complete, so the environment is ignored. Its variables may be meant
+        // for the bucket of the backups.
         let environment = settings.endpoint.isEmpty || settings.accessKey.isEmpty ? environment : AWSEnvironment([:])
         let region = settings.region.isEmpty ? environment.region : settings.region
         let text = settings.endpoint.isEmpty ? environment.endpoint(of: "s3", in: region) : settings.endpoint
@@ -47,7 +48,7 @@ struct S3Address: Sendable, Equatable {
     }
 }
 
-/// The variables that the tools of AWS read. An empty one counts as unset.
+/// The environment variables that AWS's own tools read. An empty variable counts as unset.
 struct AWSEnvironment: Sendable {
     static let standardRegion = "us-east-1"
 

@@ -5,25 +5,26 @@ internal import RoostModel
 package import RoostNode
 package import RoostServer
 
-/// An S3-compatible store for attachments, which are named by their ids, or for backups.
+/// A bucket in an S3-compatible store. It holds backups, or attachments, whose objects are named by their file ids.
 package struct S3Bucket: Sendable {
-    /// Of one request while a file is downloaded, unless it reads ahead.
+    /// The number of bytes that one request reads while a file is downloaded, unless the download reads ahead.
     static let readSize = 256 << 10
-    /// Two attempts fit into the minute that a download has for each part.
+    /// The timeout of one attempt to read. Two attempts fit into the minute that a download has for each part.
     private static let readTimeoutSeconds = 25
-    /// 5 MiB, the smallest part of a multipart upload.
+    /// The number of a file's blocks that make 5 MiB, which is the smallest part that S3 accepts in a multipart upload.
     private static let blocksPerPart = (5 << 20) / FileDirectory.blockSize
 
     let client: S3Client
     let name: String
     let prefix: String
-    /// Parts are held in memory: two of one user at a time, and eight in all.
+    /// The parts of uploads are held in memory, so these gates allow two parts of one user at a time, and eight in all.
     private let userTurns = CallGate(atOnce: 2)
     private let turns = CallGate(atOnce: 8)
 
     /// - Parameters:
-    ///   - environment: supplies the endpoint, the region and the keys if they are empty in `settings`.
-    ///   - now: microseconds since 1970.
+    ///   - environment: the variables that supply the endpoint, the region and the keys if those are empty in
+    ///     `settings`.
+    ///   - now: returns the current time, in microseconds since 1970.
     package init(
         _ settings: S3Config, environment: [String: String], outbound: any OutboundHTTP = OutboundClient(),
         now: @escaping @Sendable () -> Int64 = { Date().microseconds },
@@ -35,7 +36,7 @@ package struct S3Bucket: Sendable {
         prefix = settings.prefix
     }
 
-    /// Nil if there is no such object.
+    /// Returns a range of a file's bytes, or nil if the bucket has no such object.
     func get(_ range: Range<Int>, of file: FileID) async throws -> ByteBuffer? {
         let response = try await client.send(
             S3Request(
@@ -49,7 +50,7 @@ package struct S3Bucket: Sendable {
         return response.body
     }
 
-    /// A whole object. Nil if there is none.
+    /// Returns a whole object, or nil if the bucket has no such object.
     package func get(_ key: String, maxBytes: Int) async throws -> ByteBuffer? {
         let response = try await client.send(S3Request(method: .GET, key: prefix + key, maxResponseBytes: maxBytes))
         return response.status == 404 ? nil : response.body
@@ -65,13 +66,13 @@ package struct S3Bucket: Sendable {
         try await client.send(S3Request(method: .DELETE, key: prefix + key))
     }
 
-    /// Passes on the keys that begin with `beginning`, up to a thousand at a time.
+    /// Calls `body` with the object keys that begin with `beginning`, up to a thousand at a time.
     package func list(_ beginning: String, _ body: ([String]) async throws -> Void) async throws {
         var continuation = ""
         repeat {
             let query = "\(continuation)list-type=2&prefix=\(PercentEncoding.encode(prefix + beginning))"
-            let answer = try await client.send(S3Request(method: .GET, query: query, maxResponseBytes: 4 << 20))
-            let page = XMLText(answer.body)
+            let response = try await client.send(S3Request(method: .GET, query: query, maxResponseBytes: 4 << 20))
+            let page = XMLText(response.body)
             guard page["IsTruncated"] != nil else { throw S3Failure(.refused, "S3 GET: the answer is no list of keys") }
             let keys = page.sections("Contents").compactMap { $0["Key"] }.filter { $0.hasPrefix(prefix + beginning) }
             try await body(keys.map { String($0.dropFirst(prefix.count)) })
@@ -90,8 +91,8 @@ package struct S3Bucket: Sendable {
                     for number in (first..<count).prefix(Self.blocksPerPart) {
                         body.writeImmutableBuffer(try await block(number))
                     }
-                    let answer = try await client.send(S3Request(method: .PUT, key: key, query: query, body: body))
-                    return answer.headers.first(name: "etag") ?? ""
+                    let response = try await client.send(S3Request(method: .PUT, key: key, query: query, body: body))
+                    return response.headers.first(name: "etag") ?? ""
                 }
             }
         }
@@ -115,7 +116,7 @@ package struct S3Bucket: Sendable {
                 S3Request(
                     method: .POST, key: key, query: upload, headers: ["content-type": "application/xml"], body: list))
         } catch let failure as S3Failure where failure.code == "NoSuchUpload" {
-            // An attempt whose answer was lost may have completed it.
+            // An earlier attempt whose response was lost may have completed the upload.
             guard try await get(size - 1..<size, of: file) != nil else { throw failure }
         } catch {
             _ = try? await client.send(S3Request(method: .DELETE, key: key, query: upload, attempts: 1))

@@ -5,25 +5,26 @@ internal import NIOHTTP1
 internal import RoostNode
 internal import RoostServer
 
+/// A request to an S3 bucket, before it is signed.
 struct S3Request {
     var method: HTTPMethod
-    /// Of the object, with the prefix. Nil for the bucket itself.
+    /// The object's key including the configured prefix, or nil for a request about the bucket itself.
     var key: String?
-    /// In canonical form: encoded, and sorted by name.
+    /// The query string in the canonical form that the signature needs: percent-encoded, and sorted by name.
     var query = ""
     var headers: HTTPHeaders = [:]
     var body: ByteBuffer?
     var maxResponseBytes = 256 << 10
-    /// Of one attempt. None is begun after twice this time.
+    /// The timeout of one attempt. No further attempt is begun once twice this time has passed.
     var timeoutSeconds = 60
     var attempts = 7
 }
 
-/// Signs requests and sends them. S3 fails now and then, and expects callers to try again.
+/// Signs requests to S3, sends them, and retries them. S3 fails now and then, and expects callers to try again.
 package struct S3Client: Sendable {
     package typealias Pause = @Sendable (Duration) async throws -> Void
 
-    /// It doubles with each attempt, to about six seconds in all.
+    /// The pause before the first retry. It doubles with each attempt, to about six seconds in all.
     private static let firstPause = Duration.milliseconds(100)
 
     let address: S3Address
@@ -32,7 +33,7 @@ package struct S3Client: Sendable {
     private let now: @Sendable () -> Int64
     private let pause: Pause
 
-    /// - Parameter now: microseconds since 1970.
+    /// - Parameter now: returns the current time, in microseconds since 1970.
     init(
         _ settings: S3Config, environment: AWSEnvironment, outbound: any OutboundHTTP,
         now: @escaping @Sendable () -> Int64, pause: @escaping Pause
@@ -46,7 +47,8 @@ package struct S3Client: Sendable {
         self.pause = pause
     }
 
-    /// Returns a success, or the 404 of a GET or DELETE for something that the bucket does not have.
+    /// Sends a request, and returns a successful response, or the 404 of a GET or DELETE for something that the bucket
+    /// does not have. It throws in all other cases.
     @discardableResult
     func send(_ request: S3Request) async throws -> OutboundResponse {
         let end = now() + Int64(2 * request.timeoutSeconds) * 1_000_000
@@ -57,7 +59,8 @@ package struct S3Client: Sendable {
             } catch let failure as S3Failure where failure.kind == .temporary {
                 guard attempts < request.attempts, now() < end else { throw failure }
                 let wait = Self.firstPause * (Double(1 << (attempts - 1)) * Double.random(in: 0.5...1.5))
-                // A caller that has run out of time can still log why.
+                // If the pause is cancelled, S3's failure is thrown, so that a caller that has run out of time can
+                // still log why.
                 do { try await pause(wait) } catch { throw failure }
                 attempts += 1
             }
@@ -78,25 +81,27 @@ package struct S3Client: Sendable {
     private func send(_ request: S3Request, signedWith keys: AWSKeys) async throws -> OutboundResponse {
         let method = request.method
         let query = request.query.isEmpty ? "" : "?" + request.query
-        let call = "S3 \(method.rawValue) at \(address.host)"
+        let action = "S3 \(method.rawValue) at \(address.host)"
         let outgoing = OutboundRequest(
             method: method, url: "\(address.scheme)://\(address.host)\(path(of: request))\(query)",
             headers: signed(request, with: keys), body: request.body,
             timeoutMilliseconds: request.timeoutSeconds * 1_000, maxResponseBytes: request.maxResponseBytes,
             allowPrivate: true)
-        let answer: OutboundResponse
-        do { answer = try await outbound.send(outgoing) } catch {
+        let response: OutboundResponse
+        do { response = try await outbound.send(outgoing) } catch {
             try Task.checkCancellation()
-            throw S3Failure(call, error: error)
+            throw S3Failure(action, error: error)
         }
-        // A web server that is taken for S3 may say 200 to anything.
-        if answer.isSuccess, method == .PUT, !answer.headers.contains(name: "etag") {
-            throw S3Failure(.refused, "\(call): the answer has no ETag, so this is not the address of an S3 API")
+        // A web server that was configured as the endpoint by mistake may respond with 200 to anything.
+        if response.isSuccess, method == .PUT, !response.headers.contains(name: "etag") {
+            throw S3Failure(.refused, "\(action): the answer has no ETag, so this is not the address of an S3 API")
         }
-        // The end of a multipart upload can fail after it has answered 200.
-        if answer.isSuccess, method != .POST || XMLText(answer.body)["Code"] == nil { return answer }
-        let failure = S3Failure(call, answer: answer, region: address.region)
-        if answer.status == 404, failure.code != "NoSuchBucket", method == .GET || method == .DELETE { return answer }
+        // The request that completes a multipart upload can have the status 200 and still report an error in its body.
+        if response.isSuccess, method != .POST || XMLText(response.body)["Code"] == nil { return response }
+        let failure = S3Failure(action, answer: response, region: address.region)
+        if response.status == 404, failure.code != "NoSuchBucket", method == .GET || method == .DELETE {
+            return response
+        }
         throw failure
     }
 
@@ -104,7 +109,7 @@ package struct S3Client: Sendable {
         request.key.map { "\(address.path)/\($0)" } ?? (address.path.isEmpty ? "/" : address.path)
     }
 
-    /// The headers with an AWS Signature Version 4, which covers the body too.
+    /// Returns the request's headers with an AWS Signature Version 4, which covers the body too.
     private func signed(_ request: S3Request, with keys: AWSKeys) -> HTTPHeaders {
         let time = Date(timeIntervalSince1970: Double(now() / 1_000_000))
             .formatted(Date.ISO8601FormatStyle(dateSeparator: .omitted, timeSeparator: .omitted))
@@ -116,7 +121,8 @@ package struct S3Client: Sendable {
         headers.add(name: "x-amz-date", value: time)
         if let token = keys.token { headers.add(name: "x-amz-security-token", value: token) }
         if request.method == .PUT {
-            // A bucket with Object Lock takes no object without a checksum, and this one all providers know.
+            // A bucket with Object Lock accepts no object without a checksum, and MD5 is the checksum that all
+            // providers support.
             let digest = body.withUnsafeReadableBytes { Insecure.MD5.hash(data: $0) }
             headers.add(name: "content-md5", value: Data(digest).base64EncodedString())
         }
