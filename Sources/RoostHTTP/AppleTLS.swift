@@ -1,4 +1,5 @@
-// Apple's platforms have no OpenSSL. There, these stand in for the little of `RoostTLS` that a client needs.
+// Apple's platforms have no OpenSSL. There, the types in this file replace the small part of `RoostTLS` that a client
+// needs.
 #if !os(Linux)
 package import NIOSSL
 
@@ -17,7 +18,7 @@ package struct TLSCertificate: Sendable {
     }
 }
 
-/// NIOSSL has the system's Security framework judge a server's certificate.
+/// The TLS settings of a client. NIOSSL lets the system's Security framework verify a server's certificate.
 package final class TLSContext: Sendable {
     package enum Trust {
         case system(and: [TLSCertificate])
@@ -38,7 +39,8 @@ package final class TLSContext: Sendable {
         do { context = try NIOSSLContext(configuration: configuration) } catch { throw .failed("\(error)") }
     }
 
-    /// Without a name, NIOSSL compares the certificate with the address that the socket is connected to.
+    /// Returns the TLS handler for a connection to `host`. An IP address is not passed as the server's name, and NIOSSL
+    /// then compares the certificate with the address that the socket is connected to.
     package func dialling(host: String) throws -> NIOSSLClientHandler {
         let isAddress = HTTPURL.Origin(host: host, port: 443, isSecure: true).address != nil
         return try NIOSSLClientHandler(context: context, serverHostname: isAddress ? nil : host)

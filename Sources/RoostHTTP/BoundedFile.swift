@@ -1,19 +1,19 @@
 internal import Foundation
 
-/// Reads files that should be small, whatever is at their path.
+/// Reads files that should be small, with a limit on their size in case something else is at their path.
 package enum BoundedFile {
     package struct Unreadable: Error {
-        /// Follows the path in a message.
+        /// What went wrong, worded to follow the file's path in an error message.
         package let reason: String
 
-        /// Foundation's own words name neither the file nor what to do.
+        /// Works out the reason itself, because Foundation's errors name neither the file nor what to do.
         init(_ path: String, expecting kind: String) {
             let cause = access(path, R_OK) == 0 ? "it is not \(kind)" : String(cString: strerror(errno))
             reason = "can't be read: \(cause)"
         }
     }
 
-    /// Nil if the file is larger.
+    /// Returns the file's contents, or nil if the file has more than `limit` bytes.
     package static func read(_ path: String, atMost limit: Int) throws(Unreadable) -> [UInt8]? {
         do {
             let file = try FileHandle(forReadingFrom: URL(fileURLWithPath: path))

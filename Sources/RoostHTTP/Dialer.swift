@@ -6,13 +6,15 @@ internal import NIOPosix
 internal import RoostTLS
 #endif
 
-/// Opens connections, directly or through a proxy, up to the point where HTTP begins. Confined to its event loop.
+/// Opens connections, directly or through a proxy, up to the point where HTTP begins. A dialer must be used only on its
+/// event loop.
 final class Dialer {
     private typealias Check = @Sendable (SocketAddress) throws -> Void
 
     private let eventLoop: any EventLoop
     private let options: HTTPClient.Options
-    /// Made when it is first needed, since that reads the system's CAs.
+    /// The TLS context. Unless the options provide one, it is made when it is first needed, because that reads the
+    /// system's CA certificates.
     private var tls: TLSContext?
 
     init(on eventLoop: any EventLoop, options: HTTPClient.Options) {
@@ -78,12 +80,13 @@ final class Dialer {
 
     // MARK: Through a proxy
 
-    /// The operator chose the proxy, so its own address is not checked.
+    /// Connects to a proxy. The operator chose the proxy, so its IP address is not passed to `options.checkAddress`.
     private func open(_ proxy: Proxy, for call: Call) -> EventLoopFuture<any Channel> {
         open(proxy.origin, for: call) { _ in }.flatMapErrorThrowing { throw Self.failure($0, of: proxy) }
     }
 
-    /// IPv4 first, since more proxies have it.
+    /// Resolves the request's host, and returns its IP addresses if `options.checkAddress` allows them. IPv4 addresses
+    /// come first, because more proxies support them.
     private func checkedAddresses(for call: Call) -> EventLoopFuture<[HTTPURL.Origin]> {
         let origin = call.origin
         let lookup = lookUp(origin, for: call, check: options.checkAddress)
@@ -98,7 +101,8 @@ final class Dialer {
         }
     }
 
-    /// Tries the next target if the proxy can't reach one.
+    /// Opens a tunnel through the proxy to the first of the targets. If the proxy can't reach a target, the next one is
+    /// tried.
     private func tunnel(to targets: [HTTPURL.Origin], at proxy: Proxy, for call: Call) -> EventLoopFuture<any Channel> {
         guard let target = targets.first, !call.hasEnded else {
             return eventLoop.makeFailedFuture(HTTPClient.Failure.unknownHost(call.origin.host))
@@ -137,7 +141,7 @@ final class Dialer {
 }
 
 extension HTTPClient {
-    /// The common errors of sockets and TLS in an operator's words.
+    /// Describes the common errors of sockets and TLS in words that an operator understands.
     package static func describe(_ error: any Error) -> String {
         let cause = (error as? NIOConnectionError)?.connectionErrors.first?.error ?? error
         if let cause = cause as? IOError { return String(cString: strerror(cause.errnoCode)).lowercased() }

@@ -1,4 +1,5 @@
-/// An environment variable that can't be used. The text names it, and contains no password.
+/// The error for an environment variable that can't be used. The description names the variable, and contains no
+/// password.
 package struct EnvironmentError: Error, Equatable, CustomStringConvertible {
     package let description: String
 
@@ -6,7 +7,7 @@ package struct EnvironmentError: Error, Equatable, CustomStringConvertible {
 }
 
 extension HTTPClient.Options {
-    /// With the proxies and the CAs that the environment names.
+    /// Creates options with the proxies and the certificate authorities that the environment variables name.
     package init(environment: [String: String]) throws(EnvironmentError) {
         self.init()
         proxies = try ProxySettings(environment: environment)

@@ -1,11 +1,12 @@
 internal import Foundation
 
-/// An entry of `no_proxy`: `*`, a domain with its subdomains, an address, or a network. All but a network may have a port.
+/// An entry of the environment variable `no_proxy`: `*`, a domain with its subdomains, an IP address, or a network.
+/// Every form except a network may have a port.
 struct HostPattern: Sendable {
     private enum Hosts {
         case all
         case domain(String)
-        /// IPv4 is mapped into IPv6.
+        /// A network or a single address. IPv4 addresses are mapped into IPv6.
         case network(UInt128, hostBits: Int)
     }
 
@@ -23,7 +24,8 @@ struct HostPattern: Sendable {
         self.hosts = hosts
     }
 
-    /// Goes by the URL alone: a name does not match the network that it resolves into.
+    /// Whether the pattern matches a URL's host and port. Names are not resolved, so a name does not match the network
+    /// that its address is in.
     func matches(_ origin: HTTPURL.Origin) -> Bool {
         guard port == nil || port == origin.port else { return false }
         switch (hosts, Self.address(origin.host)) {

@@ -1,9 +1,10 @@
 internal import Foundation
 
-/// Which calls go through which proxy: `https_proxy`, `http_proxy` and `no_proxy`, in lower or upper case.
+/// Decides which requests go through which proxy. The settings come from the environment variables `https_proxy`,
+/// `http_proxy` and `no_proxy`, in lower or upper case.
 package struct ProxySettings: Sendable {
-    /// These would mean something else at the proxy: its own machine, or its own link. The last is where AWS
-    /// serves credentials over IPv6.
+    /// The hosts that never go through a proxy, because there they would mean the proxy's own machine or its own
+    /// network link. The last entry is where AWS serves credentials over IPv6.
     private static let local = [
         "localhost", "127.0.0.0/8", "0.0.0.0", "169.254.0.0/16", "::1", "::", "fe80::/10", "fd00:ec2::/32",
     ].compactMap { HostPattern($0) }
@@ -11,10 +12,11 @@ package struct ProxySettings: Sendable {
     var secure: Proxy?
     var plain: Proxy?
     var exceptions = Self.local
-    /// Entries of `no_proxy` that can match no host. Other programs share the variable, so they are not errors.
+    /// The entries of `no_proxy` that can match no host. Other programs share the variable, so such entries are not
+    /// errors.
     package private(set) var ignored: [String] = []
 
-    /// No proxies.
+    /// Creates settings without any proxy.
     package init() {}
 
     package init(environment: [String: String]) throws(EnvironmentError) {
@@ -39,7 +41,7 @@ package struct ProxySettings: Sendable {
     }
 }
 
-/// An HTTP proxy. Its description leaves out user and password.
+/// An HTTP proxy. Its description leaves out the user name and the password.
 package struct Proxy: Sendable, CustomStringConvertible {
     let origin: HTTPURL.Origin
     /// The value of `Proxy-Authorization`.
@@ -65,22 +67,24 @@ package struct Proxy: Sendable, CustomStringConvertible {
 
     package var description: String { "the proxy \(origin.authority) (\(variable))" }
 
-    /// - Parameter request: what the proxy was asked.
+    /// Returns the error message for a request that the proxy has refused.
+    /// - Parameter request: what the proxy was asked to do, such as `CONNECT host:443`.
     func refusal(of request: String, status: Int) -> String {
-        // Tinyproxy answers 401 to a wrong password.
+        // The usual status for a wrong password is 407, but Tinyproxy responds with 401.
         let advice = status == 407 || status == 401 ? ": check the user and password in its URL" : ""
         return "\(self) answered \(status) to \(request)\(advice)"
     }
 }
 
-/// How a call gets to its server.
+/// How an HTTP request gets to its server.
 enum CallRoute {
     case direct
     /// The proxy reads the request and passes it on.
     case forwarded(Proxy)
-    /// Through a tunnel to the host of the URL.
+    /// The request goes through a tunnel to the host of its URL.
     case tunnel(Proxy)
-    /// Through a tunnel to an address that was resolved and checked here. Given the name, the proxy might find another.
+    /// The request goes through a tunnel to an IP address that was resolved and checked on this machine. If the proxy
+    /// were given the host's name, it might resolve that to another address.
     case pinned(Proxy)
 
     init(to origin: HTTPURL.Origin, _ options: HTTPClient.Options) {

@@ -4,17 +4,19 @@ internal import Foundation
 package import RoostTLS
 #endif
 
-/// The CAs that a client trusts: the system's, and those that are added.
+/// The certificate authorities (CAs) that a client trusts: those of the system, and those that are added.
 package struct TrustedCAs: Sendable {
     private static let maxFileBytes = 4 << 20
-    /// These are trusted anyway, and read when they are first needed.
+    /// The paths of the system's own CAs. They need not be added, because they are trusted anyway, and are read when
+    /// they are first needed.
     private static let systemPaths = TLSContext.systemBundles + [TLSContext.systemDirectory]
 
     private(set) var added: [TLSCertificate] = []
 
     package init() {}
 
-    /// Adds those in the file `SSL_CERT_FILE`, and in the directories that `SSL_CERT_DIR` lists with colons.
+    /// Adds the CAs in the file that `SSL_CERT_FILE` names, and in the directories that `SSL_CERT_DIR` lists, separated
+    /// by colons.
     package init(environment: [String: String]) throws(EnvironmentError) {
         if let path = environment["SSL_CERT_FILE"], !path.isEmpty, !Self.systemPaths.contains(path) {
             do { try add(file: path) } catch { throw EnvironmentError("SSL_CERT_FILE: \(error)") }
@@ -25,7 +27,7 @@ package struct TrustedCAs: Sendable {
                 let reason = BoundedFile.Unreadable(directory, expecting: "a directory").reason
                 throw EnvironmentError("SSL_CERT_DIR: \(directory) \(reason)")
             }
-            // Such a directory may hold keys and other files too.
+            // Errors are ignored, because such a directory may hold keys and other files too.
             for name in names { try? add(file: "\(directory)/\(name)") }
         }
     }

@@ -1,6 +1,6 @@
 internal import NIOCore
 
-/// Asks a proxy for a tunnel (RFC 9110, section 9.3.6), and passes everything on once it is open.
+/// Asks a proxy for a tunnel with `CONNECT` (RFC 9110, section 9.3.6), and passes all bytes on once the tunnel is open.
 final class Tunnel: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
 
@@ -10,11 +10,11 @@ final class Tunnel: ChannelInboundHandler {
 
     private static let maxHeadBytes = 16_384
 
-    /// Nil once the proxy has answered.
+    /// The promise that the tunnel opens. It is nil once the proxy has responded.
     private var opened: EventLoopPromise<Void>?
     private var head: [UInt8] = []
 
-    /// - Parameter authority: host and port.
+    /// - Parameter authority: the host and port to which the tunnel leads.
     static func open(to authority: String, at proxy: Proxy, on channel: any Channel) -> EventLoopFuture<Void> {
         let tunnel = Tunnel()
         guard channel.isActive, (try? channel.pipeline.syncOperations.addHandler(tunnel)) != nil else {
@@ -30,7 +30,8 @@ final class Tunnel: ChannelInboundHandler {
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         guard opened != nil else { return context.fireChannelRead(data) }
-        // The client speaks first in the tunnel, so only the body of a refusal can follow the head.
+        // The client speaks first in the tunnel, so only the body of a refusal can follow the response's head, and
+        // later bytes may be dropped.
         for byte in unwrapInboundIn(data).readableBytesView where byte != UInt8(ascii: "\r") {
             if byte == UInt8(ascii: "\n"), head.last == byte { return finish() }
             head.append(byte)
