@@ -8,7 +8,8 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// `POST /hooks/{code}` takes what a program would post to Slack, and answers in Slack's plain words.
+/// Serves `POST /hooks/{code}`, through which a program posts a message to a conversation. The route accepts the
+/// payloads of Slack's incoming webhooks, and responds in plain text as Slack does.
 struct HookPostRoute: FeaturePart {
     private static let noService = Problem(.notFound, "no_service", "")
     private static let maxUsername: Int = 80
@@ -30,18 +31,18 @@ struct HookPostRoute: FeaturePart {
                     return .bytes(ByteBuffer(string: "ok"), type: "text/plain")
                 }
             } catch let problem as Problem {
-                return Self.reply(to: problem)
+                return Self.response(to: problem)
             }
         }
     }
 
-    private static func reply(to given: Problem) -> Response {
-        let problem: Problem = given.code == "not_member" || given.status == .notFound ? noService : given
-        var reply: Response = .bytes(ByteBuffer(string: problem.code), type: "text/plain")
-        // Alertmanager tries again after 503, but not after 429.
-        reply.status = problem.status == .tooManyRequests ? .serviceUnavailable : problem.status
-        if let seconds = problem.retryAfterSeconds { reply.headers.add(name: "retry-after", value: String(seconds)) }
-        return reply
+    private static func response(to given: Problem) -> Response {
+        let problem = given.code == "not_member" || given.status == .notFound ? noService : given
+        var response: Response = .bytes(ByteBuffer(string: problem.code), type: "text/plain")
+        // Prometheus's Alertmanager tries again after 503, but not after 429.
+        response.status = problem.status == .tooManyRequests ? .serviceUnavailable : problem.status
+        if let seconds = problem.retryAfterSeconds { response.headers.add(name: "retry-after", value: String(seconds)) }
+        return response
     }
 
     private func hook(with code: InviteCode) async throws -> IncomingHook {
@@ -84,11 +85,11 @@ struct HookPostRoute: FeaturePart {
         return found.everybody && payload.textWithNames != nil ? [.everybody] : found.people.map(\.user).sorted()
     }
 
-    /// A text that is too long for a message is shortened.
+    /// Encodes the text as a JSON string, and shortens it if it is too long for a message.
     private func content(_ text: String) -> ByteBuffer {
-        let limit: Int = node.configuration.limits.maxContent
-        var json: ByteBuffer = JSONText { $0.value(text) }.bytes
-        var length: Int = text.unicodeScalars.count
+        let limit = node.configuration.limits.maxContent
+        var json = JSONText { $0.value(text) }.bytes
+        var length = text.unicodeScalars.count
         while json.readableBytes > limit, length > 0 {
             length = length * limit / json.readableBytes * 49 / 50
             json = JSONText { $0.value(text.cut(to: length) + "…") }.bytes

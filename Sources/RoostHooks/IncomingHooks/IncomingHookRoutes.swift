@@ -12,13 +12,14 @@ extension ServerFeature {
         parts: [IncomingHookRoutes.self, HookPostRoute.self], imports: { $0.as(IncomingHook.self) != nil })
 }
 
-/// A group's owner and admins make, list and end its incoming hooks. An operator can list and end all.
+/// The routes that manage incoming hooks, which are secret URLs through which programs post to a group. A group's owner
+/// and admins can create, list and end its hooks. An operator can list and end all hooks.
 struct IncomingHookRoutes: FeaturePart {
     let services: Services
 
     func add(to table: RouteTable) {
         let path = "/conversations/:id/incoming-hooks"
-        let admin: UserID = ChangeMembersCommand.theOperator
+        let admin = ChangeMembersCommand.theOperator
         table.post("/api" + path, .user) { try await create(in: $0.id("id"), by: $0.caller().user, $0) }
         table.get("/api" + path, .user) {
             try await list(node.ask(IncomingHooksRead(of: $0.id("id"), for: $0.caller().user)))
@@ -32,7 +33,7 @@ struct IncomingHookRoutes: FeaturePart {
 
     private func create(in conversation: ConversationID, by user: UserID, _ request: Request) async throws -> Response {
         let name: String = try DisplayName.required(DisplayName.cleaned(request.json().required("name")))
-        // Asking first keeps a refused call from leaving an account behind.
+        // The limit is checked first, so that a refused request does not leave the hook's bot account behind.
         guard try await node.ask(IncomingHooksRead(of: conversation, for: user)).count < IncomingHook.maxOfConversation
         else {
             throw Problem.limitExceeded("a group may have \(IncomingHook.maxOfConversation) hooks: end one first")
@@ -54,12 +55,13 @@ struct IncomingHookRoutes: FeaturePart {
         }
     }
 
-    /// Without a `client_url`, it is the address at which the caller has reached this node.
+    /// Returns the base of a hook's URL. That is the node's configured `client_url`, or else the URL at which this
+    /// request has reached the node.
     private func base(of request: Request) -> String {
         if let url = node.configuration.node(node.nodeID)?.clientURL {
             return url.hasSuffix("/") ? String(url.dropLast()) : url
         }
-        let headers: HTTPHeaders = request.head.headers
+        let headers = request.head.headers
         let isSecure =
             node.configuration.security.clientCertificate != nil || headers.first(name: "x-forwarded-proto") == "https"
         return (isSecure ? "https://" : "http://") + (headers.first(name: "host") ?? "localhost")
@@ -77,7 +79,8 @@ struct IncomingHookRoutes: FeaturePart {
     private func end(_ request: Request, by user: UserID) async throws -> Response {
         let id: InviteID = try request.id("hook")
         let conversation: ConversationID = try request.id("id")
-        // The account comes first, because the end of the hook has the members' sessions look it up.
+        // The hook's bot account is disabled first, because ending the hook makes the members' sessions look up that
+        // account.
         if (try? await node.ask(IncomingHooksRead(of: conversation, for: user)))?.contains(where: { $0.id == id })
             == true
         {

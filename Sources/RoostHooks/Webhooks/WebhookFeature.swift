@@ -9,7 +9,7 @@ extension ServerFeature {
         parts: [HookRequests.self, HookRoutes.self, EventRoutes.self], readKeys: HookKeys.read)
 }
 
-/// Gives the node its way to the applications' endpoints.
+/// Gives the node the sender with which it posts webhooks to the applications' endpoints.
 private struct HookRequests: FeaturePart {
     let services: Services
 
@@ -20,7 +20,7 @@ private struct HookRequests: FeaturePart {
     }
 }
 
-/// Reads `hooks` and `before_send`.
+/// Reads the keys `hooks` and `before_send` of the cluster's configuration.
 private enum HookKeys {
     private static let maxHooks = 16
 
@@ -40,7 +40,8 @@ private enum HookKeys {
 
     private static func hook(_ section: ConfigSection, after others: [HookConfig]) throws(ConfigError) -> HookConfig {
         let endpoint = try endpoint(section)
-        // Not from the place in the list: taking out one hook must not give its cursor to the next.
+        // The default name comes from the URL, and not from the position in the list. A hook's progress is stored under
+        // its name, and removing one hook must not give that progress to the next.
         let hash = StableHash.of("\(endpoint.url) \(others.count { $0.endpoint.url == endpoint.url })")
         let name = try section.take("name")?.name() ?? "hook-" + String(hash >> 32, radix: 16)
         guard !others.contains(where: { $0.name == name }) else {
