@@ -1,14 +1,15 @@
 internal import RoostModel
 
 extension Chat {
-    /// The `thread` of each entry in the records, or 0 if it is in the main line. A negative number names a root by its seq
-    /// in the cluster, as `Import.Continuation` explains.
+    /// Returns, for each of the chat's messages, the `thread` of its import record: the seq of the thread's root in the
+    /// records, or 0 if the message is in no thread. A negative number names a root that the cluster already has: -7 is
+    /// the message with the seq 7 in the cluster.
     ///
-    /// Slack's replies name their root. In a Telegram forum, a message answers the title of its topic or another message
-    /// of the topic.
+    /// Slack's replies name their root. In a Telegram forum, a message replies to the title of its topic or to another
+    /// message of the topic.
     func threads(of product: History.Product) -> [Int64] {
-        var roots: [Int64] = Array(repeating: 0, count: count)
-        // If Slack's root is deleted or not found, its first reply takes its place.
+        var roots = [Int64](repeating: 0, count: count)
+        // If the root of a Slack thread is deleted or not found, the thread's first reply takes its place.
         var firstReplies: [Int64: Int] = [:]
         func thread(at index: Int) -> Int64 { roots[index] == 0 ? Int64(index + 1) : roots[index] }
         for (index, entry) in entries.enumerated() {
@@ -25,7 +26,8 @@ extension Chat {
                     firstReplies[missing] = index
                 }
             }
-            // A stored message stays where it is. Release 1.1 put all of them into the main line.
+            // A message that the cluster already has stays where it is. Imports by version 1.1 put no message into a
+            // thread.
             guard let matches = continuation?.matches, let stored = matches[index] else { continue }
             if roots[index] > 0, let root = stored.thread?.root, matches[Int(roots[index]) - 1]?.seq == root {
                 continue

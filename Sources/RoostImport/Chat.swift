@@ -1,6 +1,7 @@
 package import RoostModel
 
-/// A message as a converter has found it. People are indexes into `History.people`.
+/// A message as a converter has read it from another product's export. People are given as indexes into
+/// `History.people`.
 struct Draft {
     struct Attached {
         var path: String
@@ -11,20 +12,22 @@ struct Draft {
         var seconds: Int64?
     }
 
-    /// Below the default of `max_content`, whatever JSON has to escape.
+    /// The most bytes of text in one message, counted with JSON's escapes. This is below the default of the cluster's
+    /// limit `max_content`.
     private static let maxTextBytes = 60_000
 
-    /// What its id follows from. It must be the same in every export of the chat.
+    /// The text from which the message's id is derived. It must be the same in every export of the chat.
     var key: String
-    /// What replies call it. A number that comes twice is one message.
+    /// The number by which replies in the export refer to the message. Two drafts with the same number are one message.
     var number: Int64?
     var sender: Int
-    /// Microseconds since 1970.
+    /// When the message was sent, in microseconds since 1970.
     var time: Int64
     var text = ""
     var edited: Int64?
     var replyTo: Int64?
-    /// Set for a reply in Slack, whose `replyTo` is the root of its thread. It says whether the channel shows it too.
+    /// Whether the channel shows this reply too, outside its thread. It is set only for a reply in Slack, whose
+    /// `replyTo` is the root of its thread.
     var isAlsoInMain: Bool?
     var poll: TelegramPoll?
     var mentions: [Int] = []
@@ -33,7 +36,7 @@ struct Draft {
     var reactions: [(person: Int, emoji: String)] = []
     var isForwarded = false
 
-    /// Itself, and further messages for the text and the attachments that do not fit into one.
+    /// This draft, followed by further drafts for the text and the attachments that do not fit into one message.
     var pieces: [Draft] {
         guard text.utf8.count > Self.maxTextBytes / 6 || attachments.count > Attachment.maxPerMessage else {
             return [self]
@@ -43,14 +46,20 @@ struct Draft {
         for scalar in text.unicodeScalars {
             let cost =
                 scalar < " " && scalar != "\n" ? 6 : "\n\"\\".unicodeScalars.contains(scalar) ? 2 : UTF8.width(scalar)
-            if cost > room { (texts, room) = (texts + [""], Self.maxTextBytes) }
+            if cost > room {
+                texts += [""]
+                room = Self.maxTextBytes
+            }
             texts[texts.count - 1].unicodeScalars.append(scalar)
             room -= cost
         }
         let most = Attachment.maxPerMessage
         return (0..<max(texts.count, (attachments.count + most - 1) / most)).map { index in
             var piece = index == 0 ? self : Draft(key: "\(key) piece \(index)", sender: sender, time: time)
-            if isAlsoInMain != nil { (piece.replyTo, piece.isAlsoInMain) = (replyTo, isAlsoInMain) }
+            if isAlsoInMain != nil {
+                piece.replyTo = replyTo
+                piece.isAlsoInMain = isAlsoInMain
+            }
             piece.text = index < texts.count ? texts[index] : ""
             piece.attachments = Array(attachments.dropFirst(index * most).prefix(most))
             return piece
@@ -58,16 +67,18 @@ struct Draft {
     }
 }
 
+/// One conversation of another product's export.
 package struct Chat {
-    /// What stays in memory of a message.
+    /// The part of a message that stays in memory. The rest is in a `Spool`, at `offset`.
     struct Entry {
         static let none = Int64.min
 
         var time: Int64
         var number: Int64
-        /// A number, and after `finish` an index.
+        /// The message that this one replies to. This is its number in the export at first, and its index in `entries`
+        /// after `finish`.
         var replyTo: Int64
-        /// 0 if it was not.
+        /// When the message was edited, or 0 if it was not.
         var edited: Int64
         var offset: Int
         var length: Int32
@@ -81,37 +92,40 @@ package struct Chat {
     package enum Kind { case group, open, channel, direct }
 
     package var id = ConversationID(.zero)
-    /// The id that the other person's export gives to a chat of two on Telegram.
+    /// For a Telegram chat between two people, the id that the chat gets when the other person's export is imported.
     package var mirrorID: ConversationID?
-    /// Its own id, if every export of it gives a message the same number.
+    /// The chat's own id if every export of the chat gives a message the same number, and otherwise nil.
     var stableID: ConversationID?
     package var name = ""
     package var kind = Kind.group
-    /// The export says who the members are, rather than only who has written.
+    /// Whether the export says who the members are, rather than only who has written.
     package var listsMembers: Bool = false
-    /// The first becomes the owner, unless another has an existing account.
+    /// The members, as indexes into `History.people`. The first becomes the owner, unless another member has an
+    /// existing account.
     var members: [Int] = []
-    /// Microseconds since 1970. It counts only if there are no messages.
+    /// When the chat was created, in microseconds since 1970. This is used only if the chat has no messages.
     var created: Int64 = 0
     var pinned: Set<Int64> = []
-    /// The numbers of the messages that stand for the titles of topics.
+    /// The numbers of the messages that stand for the titles of topics in a Telegram forum.
     var topics: Set<Int64> = []
-    /// The numbers of those titles with which a topic begins. The others rename one.
+    /// The numbers of the titles with which a topic begins. The other titles rename a topic.
     var forumTopics: Set<Int64> = []
     /// The numbers of the messages that the export shows as deleted.
     var deleted: Set<Int64> = []
-    /// The numbers of the originals that the export lacks, by the indexes of their replies.
+    /// For each reply whose original (the message that it replies to) the export lacks: the original's number, by the
+    /// reply's index.
     var missingOriginals: [Int: Int64] = [:]
-    /// The originals that only the cluster has, by the indexes of their replies.
+    /// The originals that only the cluster has from an earlier import, by the indexes of their replies.
     var storedOriginals: [Int: References.Stored] = [:]
     var continuation: Continuation?
     private(set) var entries: [Entry] = []
 
     package var count: Int { entries.count }
-    /// Microseconds since 1970.
+    /// The times of the first and the last message, in microseconds since 1970.
     package var times: ClosedRange<Int64>? { entries.first.map { $0.time...(entries.last ?? $0).time } }
 
-    /// Groups must not have a UUIDv5, so this is of version 8. It begins with a mark of the product.
+    /// Derives a conversation's id from a key. Groups must not have a UUID of version 5, so this one is of version 8.
+    /// It begins with 24 bits that identify the product.
     static func id(_ product: History.Product, _ key: String) -> ConversationID {
         let hash = UUID128.derived("\(product) chat \(key)")
         return ConversationID(UUID128(high: mark(product) << 40 | hash.high & 0xff_ffff_0fff | 0x8000, low: hash.low))
@@ -123,8 +137,8 @@ package struct Chat {
 
     private static func mark(_ product: History.Product) -> UInt64 { UUID128.derived(product.rawValue).high >> 40 }
 
-    /// Whether this number means the same message in the stored conversation. In a Telegram supergroup, the messages
-    /// from its time as a small group have negative numbers, which differ between accounts.
+    /// Whether this number means the same message in the conversation that the cluster already has. In a Telegram
+    /// supergroup, the messages from its time as a small group have negative numbers, which differ between accounts.
     func isStable(_ number: Int64) -> Bool { id == stableID && number > 0 }
 
     mutating func append(_ draft: Draft, spooled: Range<Int>, reactions: Int) {
@@ -136,7 +150,8 @@ package struct Chat {
                 isPoll: draft.poll != nil, isClosedPoll: draft.poll?.isClosed == true))
     }
 
-    /// Sorts the messages, drops repeated ones and finds what replies answer. Returns the senders of those dropped.
+    /// Sorts the messages, drops repeated ones, and finds the message that each reply refers to. Returns the senders of
+    /// the dropped messages.
     mutating func finish(history: History) -> [Int] {
         var dropped: [Int] = []
         var byNumber = numbered()
@@ -188,7 +203,7 @@ package struct Chat {
     }
 }
 
-/// Bytes that are written once and read later. Beyond a megabyte they go to a temporary file.
+/// Holds bytes that are written once and read later. Beyond a megabyte they go to a temporary file.
 final class Spool {
     private var file: OpenFile?
     private var written = 0

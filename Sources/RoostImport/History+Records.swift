@@ -1,22 +1,24 @@
 internal import Foundation
 package import RoostModel
 
-/// The records of `roost import`, in parts that are each a whole file for it, so that memory does not grow with a chat.
+/// Turns an export into the records that `roost import` reads. They come in parts, each of which is a complete input
+/// file, so that memory does not grow with the size of a chat.
 extension History {
     package struct Part {
-        /// JSON Lines.
+        /// The records, as JSON Lines.
         package var records: [UInt8] = []
-        /// Its chat goes on in the next part, and must not get its members yet.
+        /// Whether this part's chat continues in the next part, and so must not get its members yet.
         package var goesOn = false
         package var messages = 0
-        /// Messages of earlier parts that come again, because this one answers or edits them.
+        /// The number of messages from earlier parts that are repeated, because this part replies to them or edits
+        /// them.
         package var repeats = 0
-        /// Messages that need no line, because the cluster has them.
+        /// The number of messages that need no record, because the cluster has them already.
         package var skipped: Int = 0
-        /// For each chat that continues a conversation: the time at which this part takes it up, and the cluster's seqs
-        /// of the messages that it has, by their seqs in the records.
+        /// For each chat that continues a stored conversation: the time of the chat's first message in this part, and
+        /// the cluster's seqs of the messages that are stored already, by their seqs in the records.
         package var continued: [ConversationID: (start: Int64, seqs: [UInt64: UInt64])] = [:]
-        /// Paths in the export, by `file_id`.
+        /// The paths of the attachments in the export, by their `file_id`.
         var attached: [String: String] = [:]
 
         fileprivate mutating func write(_ line: String) { records += (line + "\n").utf8 }
@@ -26,11 +28,11 @@ extension History {
     package struct Bookmark {
         fileprivate var chat = 0
         fileprivate var entry = 0
-        /// Of the chat's last event so far.
+        /// The time of the chat's last event so far, in microseconds since 1970.
         fileprivate var time: Int64 = 0
-        /// Messages whose edit is later than that.
+        /// The indexes of the messages whose edit is later than `time`, and so is left to a later part.
         fileprivate var edits: [Int] = []
-        /// The result of `Chat.threads(of:)` for the chat.
+        /// The thread of each of the chat's messages, as `Chat.threads(of:)` returns it.
         fileprivate var threads: [Int64] = []
         package init() {}
     }
@@ -45,13 +47,14 @@ extension History {
         "vcf": "text/vcard",
     ]
 
-    /// The placeholder accounts. They have no password, and their `created_at` is 0, unlike that of anybody who signs up.
+    /// Returns the records of the placeholder accounts, which stand for the export's people. They have no password, and
+    /// their `created_at` is 0, unlike that of anybody who signs up.
     package func users(without present: Set<String> = []) -> [UInt8] {
-        var known: Set<String> = present
-        let guests: Set<String> = Set(people.filter(\.isGuest).map { username(of: $0) })
+        var known = present
+        let guests = Set(people.filter(\.isGuest).map { username(of: $0) })
         var part = Part()
         for person in people where person.account?.contains(":") != false {
-            let account: String = username(of: person)
+            let account = username(of: person)
             guard known.insert(account).inserted else { continue }
             let names = #""username":\#(JSON.quoted(account)),"name":\#(JSON.quoted(person.name))"#
             part.write(#"{"record":"user",\#(names),"guest":\#(guests.contains(account))}"#)
@@ -59,14 +62,14 @@ extension History {
         return part.records
     }
 
-    /// The members of a chat, each once and the owner first.
+    /// Returns the usernames of a chat's members, each once and the owner first.
     package func usernames(in chat: Chat) -> [String] {
         var seen: Set<String> = []
         let members = chat.members.map { people[$0] }
         return (members.filter { $0.account != nil } + members).map(username).filter { seen.insert($0).inserted }
     }
 
-    /// Nil after the last.
+    /// Returns the next part and advances the bookmark. Returns nil after the last part.
     package func part(at mark: inout Bookmark, size: Int = 5_000) throws -> Part? {
         guard mark.chat < chats.count else { return nil }
         var part = Part()
@@ -74,11 +77,13 @@ extension History {
         while mark.chat < chats.count, part.records.count < Self.maxPartBytes {
             let chat = chats[mark.chat]
             if chat.continuation?.isComplete == true {
-                (part.skipped, mark.chat) = (part.skipped + chat.count, mark.chat + 1)
+                part.skipped += chat.count
+                mark.chat += 1
                 continue
             }
             guard part.records.isEmpty || part.messages + chat.count <= size else { break }
-            // Several accounts of the export may have become one, and so may their direct chats.
+            // Several people of the export may map to one account, so that their direct chats become one conversation.
+            // Such chats go into separate parts.
             if chat.kind == .direct, !directs.insert(Set(chat.members.map { username(of: people[$0]) })).inserted {
                 break
             }
@@ -91,9 +96,10 @@ extension History {
             part.repeats += next.part.repeats
             part.skipped += next.part.skipped
             part.continued.merge(next.part.continued) { first, _ in first }
-            (part.goesOn, mark) = (next.part.goesOn, next.mark)
+            part.goesOn = next.part.goesOn
+            mark = next.mark
             if part.goesOn { break }
-            mark.chat = mark.chat + 1
+            mark.chat += 1
             mark.entry = 0
             mark.time = 0
         }
@@ -123,8 +129,9 @@ extension History {
             bytes += Int(entry.length) + (entry.replyTo == Chat.Entry.none ? 0 : 1_000)
         }
         mark.entry += times.count
-        (part.goesOn, part.messages) = (mark.entry < chat.count, times.count)
-        // The members' read marks follow from the chat's last message.
+        part.goesOn = mark.entry < chat.count
+        part.messages = times.count
+        // The chat's last message is always included, because the members' read marks follow from it.
         let own = (start..<mark.entry).filter {
             !omitted.contains($0) && (chat.continuation?.needsLine($0) != false || $0 == chat.count - 1)
         }
@@ -136,7 +143,8 @@ extension History {
         let originals = (own + edits).map { Int(chat.entries[$0].replyTo) }.filter { $0 >= 0 && !omitted.contains($0) }
         let roots = (own + edits).map { [threads = mark.threads] in Int(threads[$0]) - 1 }.filter { $0 >= 0 }
         let repeated = edits.union(originals).union(roots).subtracting(own)
-        (part.repeats, part.skipped) = (repeated.count, times.count - own.count)
+        part.repeats = repeated.count
+        part.skipped = times.count - own.count
         if stored != nil { part.continued[chat.id] = (times.first ?? 0, [:]) }
         var names: [Int32: String] = [:]
         for index in (own + repeated).sorted() {
@@ -148,14 +156,17 @@ extension History {
                 index, of: chat, sender: sender, time: index >= start ? times[index - start] : entry.time, isOwn: isOwn,
                 isEdit: edits.contains(index), thread: mark.threads[index], to: &part)
         }
-        // Edits, pins, reactions and results of polls take a microsecond each. All but edits come after the part's messages.
+        // The import gives each edit, pin, reaction and poll result a microsecond of its own, so time is reserved for
+        // them here. All but the edits come after the part's messages.
         let marked = own.count { chat.entries[$0].reactions > 0 }
         mark.time += Int64(
             6 * edits.count + 5 * marked + own.count { chat.entries[$0].isClosedPoll }
                 + min(chat.pinned.count, times.count))
     }
 
-    /// - Parameter isOwn: false for a message that comes only because another line answers it, or for its edit.
+    /// Writes the record of one message.
+    /// - Parameter isOwn: false for a message that is repeated only because another record replies to it, or because of
+    ///   its edit.
     private func writeMessage(
         _ index: Int, of chat: Chat, sender: String, time: Int64, isOwn: Bool, isEdit: Bool, thread: Int64,
         to part: inout Part
@@ -167,7 +178,7 @@ extension History {
         let other = try stored?.id ?? (needsOtherID ? otherID(of: entry) : nil)
         let id = other?.description ?? String(decoding: fields[0], as: UTF8.self)
         if let stored { part.continued[chat.id]?.seqs[UInt64(index + 1)] = stored.seq }
-        // An edit replaces what the message answers, whom it mentions and its attachments too.
+        // An edit also replaces the message's `reply_to`, mentions and attachments, so its record needs all of them.
         let isWhole = isOwn && stored?.lacksResult != false || isEdit
         var line = #"{"record":"message","conversation_id":"\#(chat.id)","id":"\#(id)","seq":\#(index + 1)"#
         line += #","sender_id":\#(stored.map { "\"\($0.sender)\"" } ?? sender),"sent_at":\#(Self.seconds(time))"#
@@ -180,7 +191,8 @@ extension History {
         part.records += (line + #","silent":true,"content":"#).utf8
         part.records += fields[1]
         if isWhole { part.records += fields[2] }
-        // The cluster has an earlier message's reactions, and would make whatever follows them wait in vain.
+        // Reactions are left out if the cluster has them already. Repeating them would make the records that follow
+        // wait in vain.
         if isOwn, stored?.lacksReactions != false { part.records += fields[3] }
         part.write("}")
         for file in fields.dropFirst(4) where isWhole {
@@ -210,6 +222,7 @@ extension History {
 
     // MARK: The spool
 
+    /// Returns the lines that `fields(of:at:)` made for a message, from the temporary storage in which they wait.
     func spooled(_ entry: Chat.Entry) throws -> [ArraySlice<UInt8>] {
         try spool.bytes(at: entry.offset, count: Int(entry.length)).split(
             separator: 0x0a, omittingEmptySubsequences: false)
@@ -221,12 +234,13 @@ extension History {
         MessageID(String(decoding: try spool.bytes(at: entry.offset, count: 36), as: UTF8.self))
     }
 
-    /// The id of a message whose usual one may belong to another message of the conversation.
+    /// Returns an alternative id for a message whose usual id may belong to another message of the conversation.
     func otherID(of entry: Chat.Entry) throws -> MessageID? {
         try id(of: entry).map { MessageID(.version5(namespace: $0.uuid, name: "\(entry.time)".utf8)) }
     }
 
-    /// A line each for the id, the content, further fields, the reactions, and every attachment's id and path.
+    /// Returns the text that is spooled for a message, and the number of its reactions. The text has one line each for
+    /// the id, the content, further fields and the reactions, and then a line with the id and path of each attachment.
     func fields(of draft: Draft, at place: () -> String) -> (text: String, reactions: Int) {
         let id = messageID(key: draft.key)
         func name(_ person: Int) -> String { JSON.quoted(username(of: people[person])) }
@@ -236,7 +250,8 @@ extension History {
         var attachments = [String]()
         var paths = ""
         for (index, file) in draft.attachments.enumerated() {
-            // Another chat may have a message of the same id, and must not get this one's file.
+            // The file's id depends on more than the message's id, because another chat may have a message with the
+            // same id, which must not get this file.
             let fileID = UUID128.derived(
                 "\(id) \(index) \(draft.time) \(people[draft.sender].key) \(file.size) \(file.path.lastPart)")
             let ending = file.path.split(separator: ".").last?.lowercased() ?? ""

@@ -1,8 +1,8 @@
 package import Foundation
 package import RoostModel
 
-/// What another product has exported: its people, its chats, and what cannot be taken over. The messages' texts wait in
-/// a temporary file until `parts` turns them into records for `roost import`.
+/// What another product has exported: its people, its chats, and notes on what cannot be imported. The messages' texts
+/// wait in a temporary file until `part(at:size:)` turns them into records for `roost import`.
 package final class History {
     package enum Product: String, CaseIterable, Sendable { case whatsapp, telegram, slack }
     package enum DateOrder: String, CaseIterable, Sendable { case dmy, mdy, ymd }
@@ -10,27 +10,29 @@ package final class History {
     package struct Options {
         package var zone: TimeZone?
         package var dates: DateOrder?
-        /// Usernames, by a sender's name or id in the export.
+        /// The existing accounts that the operator has chosen with `--user`: their usernames, by a sender's name or id
+        /// in the export.
         package var accounts: [String: String] = [:]
-        /// Of a WhatsApp chat, whose file does not tell.
+        /// The name for a WhatsApp chat, whose file does not contain one.
         package var name: String?
-        /// Usernames of further members of the only chat.
+        /// The usernames of further members to add, if the export has only one chat.
         package var members: [String] = []
         package var now = Date()
         package init() {}
     }
 
     package struct Person {
-        /// The product's id for them, or else their name.
+        /// The product's id for the person, or else their name.
         package var key: String
         package var name: String
-        /// The existing account that the operator has chosen.
+        /// The existing account that the operator has chosen for the person.
         package var account: String?
         package var messages = 0
         var hasID: Bool
-        /// Whether an account that the import creates for them is a guest's.
+        /// Whether the person gets a guest's account, if the import creates one for them.
         package var isGuest: Bool
-        /// Those that `--user` may call them by. Empty while only a mention has named them.
+        /// The names by which the option `--user` may refer to the person. The list is empty while the person is known
+        /// only from a mention.
         var names: [String] = []
         /// The id of the bot, if this is one of the names that a bot posts under.
         var bot: String?
@@ -40,7 +42,8 @@ package final class History {
     package private(set) var people: [Person] = []
     package private(set) var chats: [Chat] = []
     package private(set) var fileCount = 0
-    /// Set if `--user` names somebody whom the export does not know. Only an import that continues another may go on.
+    /// The error if `--user` names somebody whom the export does not know. Only an import that continues an earlier one
+    /// may go on despite it.
     package private(set) var unknownUser: InputFlaw?
     /// The ids and names of people whom the export lists, but who are in none of its chats.
     var bystanders: Set<String> = []
@@ -62,7 +65,8 @@ package final class History {
         self.progress = progress
         accounts = Dictionary(options.accounts.map { ($0.key.visible, $0.value) }, uniquingKeysWith: min)
         try read()
-        // Whoever is mentioned before the export tells their name has got a placeholder. Now their id is known.
+        // A person who is mentioned before the export tells their name was not matched with their chosen account. Now
+        // their id is known, so the export is read again in that case.
         let (byKey, absent) = try checkAccounts()
         if people.contains(where: { $0.account != byKey[$0.key] }) {
             accounts = byKey
@@ -106,10 +110,11 @@ package final class History {
 
     package var messageCount: Int { chats.reduce(0) { $0 + $1.count } }
 
-    /// The export may end here. An edit with a later time would leave no place for the messages of the next export.
+    /// The time of the export's last message, in microseconds since 1970. The export may end there, so later edits are
+    /// dated earlier. An edit with a later time would leave no room for the messages of the next export.
     package var lastMessageTime: Int64 { chats.compactMap { $0.times?.upperBound }.max() ?? 0 }
 
-    /// What is left out or changed, a line for each kind.
+    /// A report of what the import leaves out or changes, with one line for each kind.
     package var notes: [String] {
         var remarks = remarks
         let unlinked = chats.flatMap { chat in
@@ -136,14 +141,15 @@ package final class History {
 
     // MARK: People
 
-    /// Their index in `people`.
-    /// - Parameter label: what a mention calls them, which its writer may have chosen.
+    /// Returns a person's index in `people`, and adds the person if they are new.
+    /// - Parameter label: the name that a mention shows for the person, which the mention's writer may have chosen.
     func person(id: String?, name: String?, isGuest: Bool, aliases: [String] = [], label: String? = nil) -> Int {
         let key = id ?? name?.visible ?? "unknown"
         let names = { (name.map { [$0] + aliases } ?? []).map(\.visible) }
         if let index = indexes[key] {
             if let name, people[index].names.isEmpty {
-                (people[index].name, people[index].names) = (name.visible, names())
+                people[index].name = name.visible
+                people[index].names = names()
             }
             if isGuest { people[index].isGuest = true }
             return index
@@ -162,7 +168,8 @@ package final class History {
         return index
     }
 
-    /// Reports a guest of the export whose account exists as a member's. An import changes no account.
+    /// Notes that a guest of the export already has a member's account. An import changes no account, so the person
+    /// stays a member.
     package func keepAsMember(_ index: Int) {
         people[index].isGuest = false
         note(
@@ -170,11 +177,11 @@ package final class History {
             at: username(of: people[index]))
     }
 
-    /// Gives one of a bot's names the placeholder of the bot itself.
+    /// Makes one of the names that a bot posts under use the placeholder account of the bot itself.
     package func mergeWithBot(_ index: Int) { people[index].key = people[index].bot ?? people[index].key }
 
-    /// The accounts to which release 1.1 may have given this person's messages, since it took all names of a bot for one
-    /// person. The first is the bot's placeholder.
+    /// Returns the accounts to which an import by version 1.1 may have given this person's messages, because that
+    /// version treated all names of a bot as one person. The first is the bot's placeholder account.
     package func formerUsernames(of person: Person) -> [String] {
         guard let bot = person.bot else { return [] }
         let others = people.filter { $0.bot == bot && $0.key != person.key || $0.key == bot }
@@ -185,7 +192,8 @@ package final class History {
 
     private func match(for person: Person) -> String? { ([person.key] + person.names).first { accounts[$0] != nil } }
 
-    /// Returns the chosen accounts by people's keys, and by name those that are chosen for nobody in the chats.
+    /// Returns the chosen accounts by people's keys. It also returns the accounts whose name in `--user` matches nobody
+    /// in the chats, by that name.
     private func checkAccounts() throws -> (byKey: [String: String], absent: [String: String]) {
         var byKey = [String: String]()
         var absent = [String: String]()
@@ -217,7 +225,8 @@ package final class History {
         }
     }
 
-    /// The chosen account, or a placeholder. A name means the same person only within one export's chat.
+    /// Returns the username of the person's chosen account, or else of a placeholder account. For a person without an
+    /// id, the placeholder is specific to the export's chat, because the same name elsewhere may be another person.
     package func username(of person: Person) -> String {
         if let account = person.account { return account }
         func plain(_ text: String) -> String {
@@ -232,7 +241,8 @@ package final class History {
         return "\(key.isEmpty ? product.rawValue : String(key.prefix(32)))-\(hash)"
     }
 
-    /// Tells this export from others, for people without an id.
+    /// A text that distinguishes this export from others. It goes into the placeholder usernames of people without an
+    /// id.
     var namelessScope = ""
 
     // MARK: Chats
@@ -261,11 +271,14 @@ package final class History {
         chats.append(chat)
     }
 
-    /// Gives a chat the id of one that was imported before.
+    /// Gives a chat the id of a conversation that was imported before.
     package func `continue`(_ id: ConversationID, with chat: Int = 0) { if !chats.isEmpty { chats[chat].id = id } }
 
-    /// Leaves what the cluster has of a chat out of the records. Returns how many more messages are left out for good.
-    /// - Parameters: see `Continuation`.
+    /// Leaves the messages that the cluster already has of a chat out of the records. Returns the number of further
+    /// messages that can no longer be imported.
+    /// - Parameters:
+    ///   - start: the earliest time of a message that can still be added to the conversation.
+    ///   - hasMembers: whether the conversation has all members of the chat, and they have read its messages.
     package func skip(_ overlap: Overlap, of index: Int, start: Int64, hasMembers: Bool) -> Int {
         let continuation = Continuation(
             of: chats[index], from: product, overlap: overlap, start: start, hasMembers: hasMembers)
@@ -276,7 +289,8 @@ package final class History {
         return continuation.omitted.count
     }
 
-    /// Returns the cluster's seqs of the originals that were found, by the seqs of their replies in the records.
+    /// Links replies to the messages that they refer to, where only the cluster has those. Returns the cluster's seqs
+    /// of those messages, by the seqs of their replies in the records.
     package func resolve(_ references: References, of index: Int) -> [UInt64: UInt64] {
         var originals: [UInt64: UInt64] = [:]
         for (reply, number) in chats[index].missingOriginals {
@@ -294,7 +308,8 @@ package final class History {
         return originals
     }
 
-    /// Makes it a chat of its own, though the same file was imported with other options.
+    /// Gives the first chat a new id, so that it becomes a separate conversation even if the same file was imported
+    /// before with other options.
     package func separate() {
         guard let chat = chats.first else { return }
         let accounts = people.map { $0.account ?? "" }.joined(separator: " ")
@@ -305,8 +320,9 @@ package final class History {
 
     var latestTime: Int64 { Int64(options.now.timeIntervalSince1970 * 1e6) }
 
-    /// Microseconds since 1970. Of an hour that comes twice it takes the first, unless that is before `earliest`.
-    /// - Parameter local: seconds since 1970 on the clock of the zone.
+    /// Converts a local time to microseconds since 1970. When the clocks go back and an hour comes twice, the first is
+    /// taken, unless that is before `earliest`.
+    /// - Parameter local: the seconds since 1970 as the clock of the export's time zone shows them.
     func time(local: Int64, earliest: Int64, in file: String) throws -> Int64 {
         guard let zone = options.zone else {
             throw InputFlaw("\(file) does not tell its time zone: name it, as in --timezone Europe/Berlin")
@@ -329,12 +345,13 @@ extension UUID128 {
 }
 
 extension Unicode.Scalar {
-    /// Direction marks and their like, which phones put around dates, names and numbers.
+    /// Whether this is a direction mark or a similar invisible character, which phones put around dates, names and
+    /// numbers.
     var isInvisibleMark: Bool { value >= 0x61c && (properties.isBidiControl || value == 0xfeff || value == 0x200b) }
 }
 
 extension String {
-    /// As somebody would type it.
+    /// The text as somebody would type it: without invisible marks, and with plain spaces and hyphens.
     var visible: String {
         let scalars = unicodeScalars.filter { !$0.isInvisibleMark }
         let words = scalars.split { $0.properties.isWhitespace }
