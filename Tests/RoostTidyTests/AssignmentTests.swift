@@ -8,7 +8,9 @@ import Testing
             var line = file.code[index]
             guard line.has(") =") else { return false }
             if line.hasSuffix("="), index + 1 < file.code.count { line += file.code[index + 1] }
-            guard line.contains(/(^|[{:;]|\b(in|let|var)) *\(.*,.*\) = +\(.*(,|$)/) else { return false }
+            guard line.contains(/(^|[{;]|\b(in|let|var|case .*:|default:)) *\(.*,.*\) = +\(.*(,|$)/) else {
+                return false
+            }
             guard let pair = line.firstMatch(of: /\(([^,]+), ([^,]+)\) = \(([^,]+), ([^,]+)\)/) else { return true }
             return pair.1 != pair.4 || pair.2 != pair.3
         }
@@ -29,7 +31,7 @@ import Testing
     @Test(arguments: [
         ("(a, b) = (x, y)", true), ("let (a, b): (Int, Int) = (1, 2)", true), ("init() { (a, b) = (0, 0) }", true),
         ("(a, b) =\n    (x, y)", true), ("case .none: (a, b) = (\n", true), ("(a, b) = (b, a)", false),
-        ("let (a, b) = pair()", false), ("let pair = (a, b)", false), ("// (a, b) = (x, y)", false),
+        ("let (a, b) = pair()", false), ("let pair: (Int, Int) = (a, b)", false), ("// (a, b) = (x, y)", false),
     ])
     func findsPackedAssignments(code: String, isPacked: Bool) {
         #expect(packedLines(in: SourceFile(path: "", text: code)) == (isPacked ? [1] : []))

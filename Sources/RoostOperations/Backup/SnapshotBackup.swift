@@ -4,7 +4,7 @@ internal import RoostCore
 internal import RoostServer
 internal import RoostStorage
 
-/// Reads a backup of format 2 or 3, which has a snapshot of each partition.
+/// Reads a backup of format 2 or later, which has a snapshot of each partition.
 struct SnapshotBackup: BackupContents {
     let store: BackupStore
     let parts: [BackupManifest.Part]
