@@ -6,8 +6,8 @@ internal import RoostNode
 internal import RoostProtocol
 internal import RoostServer
 
-/// The route `/api/people`, which lists everybody whom the caller could find by name. It works only if there is a team,
-/// or the operator allows such a list.
+/// The route `/api/people`, which lists everybody whom the caller could find by name. It works only if the server has been
+/// set up for one company with `roost team setup`, or the operator allows such a list.
 struct PeopleListRoute: FeaturePart {
     private static let defaultPage: UInt32 = 50
     private static let maxPage: UInt32 = 100

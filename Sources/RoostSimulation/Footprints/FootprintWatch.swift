@@ -43,8 +43,9 @@ final class FootprintWatch: FeatureWatch, @unchecked Sendable {
         }
     }
 
-    /// Lets some visitors arrive and write to each other only after the faults. A fault reopens the streams of
-    /// deliveries, which would hide that a session was never told of its user's new partition.
+    /// Lets some visitors arrive and write to each other only after the faults. After a fault, nodes ask the
+    /// partitions' leaders again for their sessions' messages. That would hide a bug in which a session is never told
+    /// that its user has joined a conversation in another partition.
     func heal() {
         for visitor in visitors { visitor.device.hurry() }
         for step in 1...UInt64(8) {

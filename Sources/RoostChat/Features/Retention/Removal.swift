@@ -2,8 +2,8 @@ internal import RoostCore
 package import RoostModel
 
 /// Records when retention removed the content of a conversation's messages up to a seq. The row tells the leader when
-/// to forget the ids of those messages, and is deleted with the ids. No command depends on it, because data that
-/// version 1.0 wrote has no such rows.
+/// to forget the ids of those messages, and is deleted with the ids. No command may depend on it, because data
+/// that version 1.0 wrote has no such rows.
 package struct Removal: TableRow {
     package var conversation: ConversationID
     package var seq: UInt64

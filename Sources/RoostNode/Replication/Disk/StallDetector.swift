@@ -9,7 +9,7 @@ struct StallDetector: Sendable {
         var awaitsRead: Bool = false
     }
 
-    /// The stage of a probe, which tests the disk by writing a row and then reading it back.
+    /// The stage of a probe, which tests the disk with a write and then a read.
     enum Probe: Sendable { case idle, writing, reading }
 
     /// A stall ends after this many ticks in which the disk was quick.
