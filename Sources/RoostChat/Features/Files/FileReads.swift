@@ -91,7 +91,7 @@ package struct FilesRead: Sendable, Equatable, DeclaredRead, WireRecord {
 package struct FileUsesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package enum Standing: UInt8, Sendable, WireTag {
         case readable = 1
-        /// The reader cannot see the message.
+        /// The reader cannot see the message, or this replica has not found it.
         case hidden = 2
         /// There is no such message, but it may be on its way.
         case unsent = 3
