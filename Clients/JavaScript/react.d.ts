@@ -99,11 +99,14 @@ declare global {
 
 declare module 'react' {
   // The types of React 19 look here. Those before 18.2.6 lack this namespace, and TypeScript then prefers ours to the
-  // global one, so it repeats what JSX needs.
+  // global one, so it repeats what JSX needs. These declarations merge with React's, so their types must be the same.
   namespace JSX {
     interface IntrinsicElements extends globalThis.JSX.IntrinsicElements {}
+    // deno-lint-ignore no-explicit-any
     interface Element extends React.ReactElement<any, any> {}
+    // deno-lint-ignore ban-types
     interface ElementAttributesProperty { props: {} }
+    // deno-lint-ignore ban-types
     interface ElementChildrenAttribute { children: {} }
     interface IntrinsicAttributes extends React.Attributes {}
     interface IntrinsicClassAttributes<T> extends React.ClassAttributes<T> {}

@@ -119,7 +119,7 @@ export class RoostChat extends HTMLElement {
       showMessenger(this.#newFrame(), this.route, signal)
       this.#isReady = true
       this.dispatchEvent(new Event('ready'))
-    } catch (error) {
+    } catch (/** @type {any} */ error) {
       // The element shows a sentence for users, but a developer needs to know what is wrong with a token or a URL.
       if (error.code === 'invalid_field' || error instanceof TypeError) console.warn('Roost:', error.message)
       if (!signal.aborted) this.#fail(error)
