@@ -49,7 +49,7 @@ suite('reading back', { skip }, () => {
   }, host, place)
   const unreadIn = host => page.run(host => $(`${host} roost-messages`).chat.conversation.unread, host)
 
-  before(async () => ({ page, ann } = scene = await Scene.start(19_640)))
+  before(async () => ({ page, ann } = scene = await Scene.start(19_590)))
   after(() => scene?.stop())
 
   for (const host of ['roost-view', 'roost-thread']) {
