@@ -42,7 +42,7 @@ export class Files {
    * @param {Blob | FileURI | string | null | undefined} avatar
    */
   async avatar(avatar) {
-    if (!avatar || typeof avatar !== 'object') return avatar
+    if (!avatar || typeof avatar !== 'object') return /** @type {string | null | undefined} */ (avatar)
     return UPLOAD + (await this.upload(avatar)).file_id
   }
 
