@@ -53,8 +53,8 @@ class Runner:
             self._steps.append(lambda: self._record(step, began, futures))
 
     def finish(self) -> None:
-        for wait_for_step in self._steps:
-            wait_for_step()
+        while self._steps:
+            self._steps.pop(0)()
 
     def stop(self) -> None:
         """Ends all jobs, with whatever they have started."""
