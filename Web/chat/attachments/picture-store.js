@@ -1,3 +1,4 @@
+import { accessOf } from '../chat/gone.js'
 import { forgetPictures, pictureDatabase, PICTURES_OWNER } from '../forget-account.js'
 import { keep, onDevice } from '../storage.js'
 import { isAmong, isLapsed, isShownBy, overLimit } from './picture-rules.js'
@@ -145,13 +146,9 @@ export class PictureStore {
     this.#access = new Map(sources.map(({ conversationId: id }) => [id, this.#access.get(id) ?? this.#accessTo(id)]))
   }
 
-  /**
-   * What decides which messages of a conversation the user may read.
-   * @param {string} conversationId
-   */
+  /** @param {string} conversationId */
   #accessTo(conversationId) {
-    const conversation = this.#client.conversations().get(conversationId)
-    return JSON.stringify([conversation?.role, conversation?.clearedTo, conversation?.history])
+    return accessOf(this.#client.conversations().get(conversationId))
   }
 
   #checkChangedAccess() {

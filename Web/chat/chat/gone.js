@@ -51,3 +51,10 @@ export function isOutdated({ seq, sentAt = 0 }, { unread, mentions, muted, lastM
   const lastSeq = lastMessage ? lastMessage.seq ?? Infinity : 0
   return lastSeq < seq || (lastSeq === seq && Boolean(lastMessage?.deleted))
 }
+
+/**
+ * Returns a text that changes when the user leaves a chat, is removed from it, or loses a part of its history.
+ * @param {import('/client.js').Conversation | undefined} conversation
+ */
+export const accessOf = conversation =>
+  JSON.stringify([conversation?.role, conversation?.clearedTo, conversation?.history])

@@ -1,4 +1,4 @@
-import { hasLapsed } from '../chat/gone.js'
+import { accessOf, hasLapsed } from '../chat/gone.js'
 import { roost } from '../roost.js'
 import { savedIn } from '../saved/note.js'
 import { MAX_DELAY_MS, fetchOriginal } from '../saved/originals.js'
@@ -211,7 +211,7 @@ class Later {
   /** @param {Place} place */
   async #fetchOriginal(place) {
     const key = keyOf(place)
-    const access = accessTo(place)
+    const access = accessOf(roost.conversations().get(place.conversationId))
     if (this.#verified.get(key) === access) return false
     const request = Symbol()
     this.#requests.set(key, request)
@@ -278,13 +278,4 @@ class Later {
     writeStored(this.#userId, { checkedTo: this.#checkedTo, notes: this.notes, originals, scheduled: this.scheduled })
     for (const listener of this.#listeners) listener()
   }
-}
-
-/**
- * Returns a text that changes when the user leaves a chat, is removed from it, or loses a part of its history.
- * @param {Place} place
- */
-function accessTo({ conversationId }) {
-  const chat = roost.conversations().get(conversationId)
-  return JSON.stringify([chat?.role, chat?.clearedTo, chat?.history])
 }

@@ -3,7 +3,8 @@ import { MAX_MENTIONS, mentionsIn } from '../text/mentions.js'
 /** @typedef {import('../text/mentions.js').Named} Named */
 
 /**
- * Whom a message mentions after an edit. Those whom its text never named stay: a program or a rename did that.
+ * Returns the users whom a message mentions after an edit. A user whom the old text did not name stays mentioned,
+ * because a reply or a program has added them, or they have changed their name since.
  * @param {{ text: string, mentions: string[] }} message @param {string} text @param {Named[]} people
  */
 export function mentionsAfterEdit(message, text, people) {

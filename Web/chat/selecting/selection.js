@@ -168,7 +168,7 @@ class Selection {
     } else if (event.key === ' ' || event.key === 'Enter') {
       this.#choose(item, event.shiftKey)
     } else if (event.key !== 'r' && event.key !== 't') {
-      // Those two would reply in a field that is hidden. The other keys keep their meaning.
+      // Other keys keep their meaning. R and T are swallowed, because they would reply in a field that is hidden.
       return
     }
     take(event)
