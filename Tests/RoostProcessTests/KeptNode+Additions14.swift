@@ -96,7 +96,7 @@ extension KeptNode {
 
     /// The API key may not do these things.
     @discardableResult
-    private func request(_ method: String, _ path: String, _ body: String, by user: Account) async throws -> JSON {
+    func request(_ method: String, _ path: String, _ body: String?, by user: Account) async throws -> JSON {
         let response = try await HTTP.call(
             port: cluster.nodes[0].clientPort, method, "/api/" + path, body: body, token: user.token)
         try #require(response.status == 200, "\(path): \(response.json)")

@@ -14,7 +14,7 @@ extension ProcessSuite {
 
         @Test(
             "It opens, reads as it did, and takes new messages", .timeLimit(.minutes(10)),
-            arguments: ["1.0", "1.1", "1.2", "1.3", "1.4"])
+            arguments: ["1.0", "1.1", "1.2", "1.3", "1.4", "1.5"])
         func opens(release: String) async throws {
             let folder = releases.appending(path: release)
             if release == newRelease { try await KeptNode.record(into: folder) }
@@ -47,6 +47,7 @@ extension ProcessSuite {
                 }
                 if release.isAtLeast("1.3") { try await node.carryOnWithPrograms(kept["programs"]) }
                 if release.isAtLeast("1.4") { try await node.carryOnWithTeam(kept["team"]) }
+                if release.isAtLeast("1.5") { try await node.carryOnWithRemovalsAndLinks(kept["removals_and_links"]) }
                 let isMigrated = source != .backup && !release.isAtLeast("1.5")
                 #expect(node.cluster.local.child(0)?.errors.contains("migrated from format \(release)") == isMigrated)
                 #expect(node.cluster.logs.contains("damaged") == (source == .log), "\(node.cluster.logs)")
@@ -175,6 +176,7 @@ struct KeptNode {
         return try await call("POST", "/api/server/messages", body, as: user).json["seq"].int
     }
 
+    @discardableResult
     func logIn(_ name: String) async throws -> Account {
         let login: JSON = try await call("POST", "/api/login", ProcessCluster.credentials(name)).json
         return Account(name: name, id: login["user_id"].string ?? "", token: login["access_token"].string ?? "")
@@ -214,6 +216,7 @@ struct KeptNode {
             let node = KeptNode(cluster: cluster, key: try #require(key), receiver: receiver)
             let programs = try await node.fillPrograms()
             let team = try await node.fillTeam()
+            let removals = try await node.fillRemovalsAndLinks()
             // This is slow, so it comes before what must still be under way when the node stops.
             let (fields, questions): (String, [Question]) = try await node.fillThreadsAndCalls()
             let (ada, bob) = (try await cluster.account("ada"), try await cluster.account("bob"))
@@ -222,10 +225,11 @@ struct KeptNode {
             let file = try await node.fill(group, ada, bob)
             let (more, calls) = try await node.fillAccessAndAnswers()
             let activeCall: String = try await node.beginCall()
-            let asked = calls + questions + programs.questions + team.questions
+            let asked = calls + questions + programs.questions + team.questions + removals.questions
             let answers = """
                 {"api_key":"\(node.key)","group":"\(group)","file":"\(file)","more":\(more),"programs":\(programs.kept),
-                "team":\(team.kept),"threads_and_calls":{\(fields),"call":\(activeCall)},"answers":[
+                "team":\(team.kept),"removals_and_links":\(removals.kept),
+                "threads_and_calls":{\(fields),"call":\(activeCall)},"answers":[
                 \(try await node.answers(group, and: asked).joined(separator: ",\n"))
                 ]}
 
