@@ -7,6 +7,8 @@ import { FILES, HERE, keep, onDevice, own } from './storage.js'
 /** A visible page is quiet when nobody has touched it for this long. */
 const QUIET_AFTER_MS = 60_000
 const CHECK_EVERY_MS = 3_600_000
+/** The connection may come back at another node while the page's own is still restarting, so the page asks again. */
+const CHECK_AGAIN_AFTER_MS = [15_000, 60_000, 300_000]
 const CHECK_PATIENCE_MS = 30_000
 /** During an upgrade, some nodes still offer the version that the page has left. It is ignored for this long. */
 const NO_RETURN_MS = 86_400_000
@@ -16,6 +18,8 @@ let isDue = false
 let touchedAt = -Infinity
 /** @type {Promise<void> | null} */
 let checking = null
+/** @type {ReturnType<typeof setTimeout>[]} */
+let laterChecks = []
 
 export function followUpdates() {
   if (FILES === HERE) return
@@ -25,7 +29,7 @@ export function followUpdates() {
   // An upgrade restarts the node, so the page asks again whenever its connection comes back.
   let wasOffline = false
   roost.subscribe(({ status }) => {
-    if (status === 'online' && wasOffline) check()
+    if (status === 'online' && wasOffline) checkRepeatedly()
     if (status !== 'connecting') wasOffline = status === 'offline'
   })
   setInterval(check, CHECK_EVERY_MS)
@@ -41,6 +45,12 @@ export async function updateNow() {
 }
 
 const check = () => checking ??= fetchUpdate().catch(() => {}).finally(() => { checking = null })
+
+function checkRepeatedly() {
+  for (const timer of laterChecks) clearTimeout(timer)
+  laterChecks = CHECK_AGAIN_AFTER_MS.map(delay => setTimeout(check, delay))
+  check()
+}
 
 async function fetchUpdate() {
   if (isDue) return

@@ -68,4 +68,50 @@ suite('versions of the page', { skip }, () => {
     await reaches('cccccccccccc')
     await page.until(() => $('roost-messages')?.place?.seq < 20 && $('roost-messages').place.seq > 5)
   })
+
+  test('a thread whose file is gone opens in the new version', async () => {
+    const chat = await scene.openGroup('Threads')
+    const root = await chat.send('Where to?')
+    await page.see('roost-message', 'Where to?')
+    // A first visit loads the thread's panel only when it is wanted.
+    await page.run(async () => {
+      localStorage.removeItem('roost.visited')
+      const cache = await caches.open('roost')
+      for (const { url } of await cache.keys()) if (url.includes('/threads/panel.js')) await cache.delete(url)
+    })
+    await page.reload()
+    await page.see('roost-message', 'Where to?')
+    const shown = await version()
+    proxy.versions = [real, 'dddddddddddd']
+    proxy.fails = path => path.includes(shown)
+    await page.press('Where to?', 'Reply in thread')
+    await reaches('dddddddddddd')
+    await page.see('roost-thread', 'Where to?')
+    assert.equal(await page.run(() => location.hash), `#${chat.id}/${root.seq}`)
+  })
+
+  test('the page asks again if its node was still away when the connection came back', async () => {
+    await page.until(async () => (await import('/roost.js')).roost.status === 'online')
+    await page.run(() => {
+      const start = setTimeout
+      globalThis.setTimeout = (work, delay, ...more) => {
+        if (work.name === 'check') globalThis.checkLater = work
+        return start(work, delay, ...more)
+      }
+    })
+    const hasAsked = new Promise(resolve => {
+      proxy.fails = path => {
+        if (path === '/') resolve()
+        return path === '/'
+      }
+    })
+    proxy.disconnect()
+    await hasAsked
+    proxy.versions = [real, 'eeeeeeeeeeee']
+    proxy.fails = () => false
+    await page.until(async () => {
+      await checkLater()
+      return (await (await caches.match('./')).text()).includes('eeeeeeeeeeee')
+    })
+  })
 })
