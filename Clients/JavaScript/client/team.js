@@ -3,8 +3,6 @@ import { milliseconds } from './message-view.js'
 
 /** @typedef {import('./core.js').Core} Core */
 
-/** A repeated request would make a second link. */
-
 /** @param {Core} core @returns {import('../client').Team} */
 export function teamOf(core) {
   const { http, nodes, people } = core
