@@ -95,23 +95,17 @@ suite('versions of the page', { skip }, () => {
     await page.run(() => {
       const start = setTimeout
       globalThis.setTimeout = (work, delay, ...more) => {
-        if (work.name === 'check') globalThis.checkLater = work
+        if (work.name === 'check' && delay === 300_000) globalThis.checkLater = work
         return start(work, delay, ...more)
       }
     })
-    const hasAsked = new Promise(resolve => {
-      proxy.fails = path => {
-        if (path === '/') resolve()
-        return path === '/'
-      }
-    })
+    proxy.fails = path => path === '/'
     proxy.disconnect()
-    await hasAsked
+    await page.until(() => Boolean(globalThis.checkLater))
+    await page.run(() => globalThis.checkLater())
     proxy.versions = [real, 'eeeeeeeeeeee']
     proxy.fails = () => false
-    await page.until(async () => {
-      await checkLater()
-      return (await (await caches.match('./')).text()).includes('eeeeeeeeeeee')
-    })
+    await page.run(() => globalThis.checkLater())
+    assert.match(await page.run(async () => (await caches.match('./')).text()), /eeeeeeeeeeee/)
   })
 })
