@@ -92,7 +92,8 @@ async function dashboard() {
   try {
     await pause(30_000) // The charts need something to show.
     cluster.kill(1)
-    await browser.see('.happened li', 'node-2 is back')
+    // After a quick restart, the other nodes may never have missed it.
+    await browser.until(() => /node-2 (is back|has started again)/.test(document.querySelector('.happened').innerText))
     await pause(20_000)
     await photograph(browser, 'dashboard', () => browser.see('main h1', 'All is well'))
   } finally {
