@@ -144,6 +144,22 @@ import Testing
         world.expectAgreement()
     }
 
+    /// The log's stamps stand still until the clock has caught up with them.
+    @Test(arguments: Subject.allCases, [false, true])
+    func theLaterChoiceCountsAfterTheClockHasGoneBack(subject: Subject, isFirstBeforeTheStep: Bool) throws {
+        let laptop = try world.device("ada", "laptop", at: world.node(2))
+        let first = change(subject.kinds[0])
+        ada.send(to: group, "moves the last stamp")
+        world.run(100)
+        if isFirstBeforeTheStep { #expect(try ask(first) == "accepted") }
+        for life in world.cluster.running.values { life.clock.wallOffset -= 4_500_000 }
+        if !isFirstBeforeTheStep { #expect(try ask(first) == "accepted") }
+        #expect(try ask(change(subject.kinds[1], secondsAgo: 2), by: laptop) == "accepted")
+        #expect(try subject.showsSecond(message()))
+        #expect(try ask(change(subject.kinds[0], secondsAgo: 60)) == "accepted")
+        #expect(try subject.showsSecond(message()))
+    }
+
     @Test(arguments: Subject.allCases) func oneDeviceKeepsItsOrderWhateverItsClockSays(subject: Subject) throws {
         #expect(try ask(change(subject.kinds[0], secondsAgo: 1)) == "accepted")
         #expect(try ask(change(subject.kinds[1], secondsAgo: 9_000_000_000_000)) == "accepted")

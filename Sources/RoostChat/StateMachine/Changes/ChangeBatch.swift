@@ -34,7 +34,7 @@ package struct ChangeBatch {
     private mutating func takesEffect(_ change: SendCommand, arrivedAt time: Int64) -> Bool {
         guard var choice = ChoiceTime(of: change, arrivedAt: time) else { return true }
         let present = times[choice.user] ?? stored[choice.user]?.time
-        if let present, choice.chosenAt < present.chosenAt, !present.chosenAt.isFromWrongClock(now: time) {
+        if let present, choice.isOlder(than: present, now: time) {
             guard choice.device == present.device || change.terms?.ageMilliseconds ?? 0 == 0 else { return false }
             choice.chosenAt = present.chosenAt
         }

@@ -18,12 +18,25 @@ package struct ChoiceTime: Sendable, Equatable, WireRecord {
 }
 
 extension ChoiceTime {
+    /// How far apart two nodes' clocks can be while neither counts as wrong by the default bound, in microseconds.
+    private static let clockDifference: Int64 = 10_000_000
+
     /// Returns nil for a change whose order does not matter, such as a deletion, and for one that the server makes in
     /// the user's name.
     init?(of change: SendCommand, arrivedAt time: Int64) {
         guard change.change?.kind.overridesEarlier == true, change.device != .reader else { return nil }
         let age: Int64 = min(Int64(clamping: change.terms?.ageMilliseconds ?? 0), max(0, time / 1_000))
         self.init(user: change.sender, device: StableHash.of(change.device.text.utf8), chosenAt: time - age * 1_000)
+    }
+
+    /// Returns whether this choice, which arrives `now`, was made before the user's present one.
+    ///
+    /// If the present choice is dated in the future, the leader has changed or its clock has gone back, and the two
+    /// times cannot be compared. The choice that arrives is then the older one only if it has waited longer than the
+    /// clocks can differ.
+    func isOlder(than present: ChoiceTime, now: Int64) -> Bool {
+        if present.chosenAt <= now { return chosenAt < present.chosenAt }
+        return now &- chosenAt > Self.clockDifference && !present.chosenAt.isFromWrongClock(now: now)
     }
 }
 

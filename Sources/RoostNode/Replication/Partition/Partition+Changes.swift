@@ -8,8 +8,9 @@ extension Partition {
     func change(_ command: SendCommand, _ change: MessageChange, from origin: ProposalOrigin) {
         let target = ChangeDesk.Target(conversation: command.conversation, seq: change.target)
         proposals.begin(origin)
-        let job = ChangeDesk.Job(
-            command: command, change: change, origin: origin, arrivedAt: deadlineTime)
+        // Ages are subtracted from the arrival, so it needs a time that runs. `deadlineTime` stands still while the
+        // clock is a little behind the log's last stamp.
+        let job = ChangeDesk.Job(command: command, change: change, origin: origin, arrivedAt: clusterTime)
         guard desk.add(job, to: target) else {
             return reply(.rejected(.rateLimited), to: origin)
         }
