@@ -119,6 +119,26 @@ import Testing
         #expect(world.run(1_500) { isTold })
     }
 
+    /// An import adds the members after the messages, with what they have hidden, and makes no event for that.
+    @Test(arguments: 1...3 as ClosedRange<UInt64>) func whatAnImportedMemberHasHiddenIsNotUnread(hidden: UInt64) throws
+    {
+        let world = try World(seed: 1)
+        let group = try world.conversation(.group, "ada")
+        try world.write(in: group, by: "ada", "ada", "ada")
+        var settings = MemberSettings()
+        settings.hidden = [hidden]
+        let bob = ArchivedMember(
+            user: try world.user("bob"), role: .member, memberships: [.init(after: 0, through: nil)],
+            hasWritten: false, readSeq: 0, settings: settings)
+        let archive = ArchivedConversation(
+            id: group, type: .group, name: nil, avatar: nil, ttl: 0, createdAt: 1, creator: try world.user("ada"),
+            members: [bob])
+        #expect(world.propose(Command(archive)) == .done)
+        let listed = try world.read(ConversationRead(group, for: bob.user)).get()
+        #expect(listed?.lastSeq == 3)
+        #expect(listed?.reading?.unread == 2)
+    }
+
     @Test(arguments: World.seeds(4)) func whatIsUnreadIsCountedThroughTheLossOfALeader(seed: UInt64) throws {
         let world = try World(seed: seed)
         let group = try world.conversation(.group, "ada", "bob")

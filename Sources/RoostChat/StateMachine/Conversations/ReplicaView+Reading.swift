@@ -121,6 +121,8 @@ struct ReadingLookup: Sendable {
             let last = summary.last, !reader.hidden.contains(last.seq)
         else { return nil }
         guard first.after < last.seq else { return reading }
+        // The summary knows of a hidden message only from the event that hid it, and an import makes no such event.
+        guard reader.hidden.last ?? 0 <= unread.after else { return nil }
         guard reader.history.last?.contains(last.seq) == true, let count = summary.unread(after: unread.after) else {
             return nil
         }
