@@ -1,6 +1,8 @@
 // What the guarantee allows a connected device to show differently from a new one. `properties.mjs` has the properties
 // that are never compared.
 
+import { keyOf } from './snapshots.mjs'
+
 const isTick = path => /\.(state|delivery)$/.test(path)
 const isIn = (chats, path) => chats.some(id => path.includes(id))
 
@@ -31,7 +33,7 @@ export function isOverOwnMessages({ path, value, other }, fresh) {
 /** Only the leader's memory has the text of an answer that has not ended, and a writer who has stopped cannot repeat it. */
 export function isOfOpenAnswer({ path, other }, fresh) {
   const [, chat, id] = /^chats\.([^.]+)\.(?:messages|timeline)\.([^.]+)(?:\.message)?\.(?:content|text)$/.exec(path) ?? []
-  const message = other === '' && fresh.chats[chat]?.messages?.find(each => each.id === id)
+  const message = other === '' && fresh.chats[chat]?.messages?.find(each => keyOf(each) === id)
   return Boolean(message && (message.streaming || message.stream === 'open'))
 }
 

@@ -6,7 +6,7 @@ const isObject = value => typeof value === 'object' && value !== null
 const shown = value => (value === undefined ? 'missing' : JSON.stringify(value).slice(0, 120))
 
 /** What tells an element of a list from the others, if anything does. */
-function keyOf(element) {
+export function keyOf(element) {
   const { id, user_id, user, message, event, conversationId, seq } = element ?? {}
   if (isObject(id)) return id.message ?? `${id.conversation} ${id.seq}`
   if (message) return keyOf(message)

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { differences } from '../../../Tests/Agreement/differences.mjs'
+import { isOfOpenAnswer } from '../../../Tests/Agreement/exceptions.mjs'
+import { snapshotDifferences } from '../../../Tests/Agreement/snapshots.mjs'
 
 test('the agreement fails if a driver leaves out a field that its SDK has', () => {
   const chats = message => ({ c: { summary: {}, messages: [message] } })
@@ -9,3 +11,20 @@ test('the agreement fails if a driver leaves out a field that its SDK has', () =
   assert.deepEqual(differences(expected, shown, true, 'python'), [])
   assert.match(differences(expected, shown, true, 'swift').join(), /state is undefined/)
 })
+
+const streamedMessages = {
+  javascript: (text, isOpen) => ({ id: 'm', text, streaming: isOpen }),
+  swift: (content, isOpen) => ({ id: { sender: 's', message: 'm' }, content, stream: isOpen ? 'open' : 'interrupted' }),
+}
+
+for (const [sdk, message] of Object.entries(streamedMessages)) {
+  test(`a new ${sdk} device may lack the text of a streamed answer only until that ends`, () => {
+    const excepted = (text, isOpen) => {
+      const [kept, fresh] = ['tea', text].map(each => ({ chats: { c: { messages: [message(each, isOpen)] } } }))
+      return snapshotDifferences(sdk, kept, fresh).map(difference => isOfOpenAnswer(difference, fresh))
+    }
+    assert.deepEqual(excepted('', true), [true])
+    assert.deepEqual(excepted('', false), [false])
+    assert.deepEqual(excepted('coffee', true), [false])
+  })
+}
