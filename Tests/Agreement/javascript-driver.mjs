@@ -28,10 +28,11 @@ class Device {
   #followed
   #screen
 
-  constructor({ url, seed, threads, events, lean }) {
+  constructor({ url, nodeURL, seed, threads, events, lean }) {
     this.threads = threads
     this.options = { threads, events, lean, notices: true }
     this.url = url
+    this.nodeURL = nodeURL
     this.random = seeded(seed)
   }
 
@@ -204,7 +205,9 @@ class Device {
       ...world,
       fetch: async (url, options) => {
         check()
-        const response = await fetch(url, options)
+        // HTTP requests skip the device's proxy, which runs in this busy process and accepts one connection in each
+        // turn of the event loop. A dial would wait there behind all the requests until the SDK gave it up.
+        const response = await fetch(url.replace(this.url, this.nodeURL), options)
         if (this.random() < 0.3) await pause(this.random() * 150)
         return response
       },

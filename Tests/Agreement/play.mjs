@@ -112,7 +112,7 @@ export class Play {
       this.#device('bob', 'python', { lean: leanPython, onlyWatches: true }),
     ]
     for (const device of this.devices) device.gate = await Gate.open(this.url)
-    await Promise.all(this.devices.map(device => device.start(device.gate.url)))
+    await Promise.all(this.devices.map(device => device.start(device.gate.url, this.url)))
   }
 
   /** Where the Swift driver is missing, a second JavaScript device takes its place. */
@@ -126,7 +126,8 @@ export class Play {
     return {
       name, wanted, sdk, options, ask,
       label: `${name}'s ${options.isFresh ? 'fresh ' : ''}${options.lean ? 'lean ' : ''}${sdk} device ${number}`,
-      start: url => repeat(() => ask({ op: 'start', url, seed: this.seed, ...options, ...this.#credentials(name) })),
+      start: (url, nodeURL = url) =>
+        repeat(() => ask({ op: 'start', url, nodeURL, seed: this.seed, ...options, ...this.#credentials(name) })),
     }
   }
 
