@@ -1,11 +1,10 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { setTimeout as pause } from 'node:timers/promises'
 import { skipUnless } from '../../../../Clients/JavaScript/test/support/skip.js'
+import { untilListening } from './listening.js'
 
 export const skip = skipUnless(!spawnSync('turnserver', ['--version']).error, 'no turnserver: run .ci/install servers')
 
@@ -27,18 +26,10 @@ export async function startCoturn(port, secret) {
   writeFileSync(file, settings.join('\n') + '\n')
   const server = spawn('turnserver', ['-c', file], { stdio: 'ignore' })
   const ended = once(server, 'exit')
-  while (!await isListening(port)) {
-    if (server.exitCode !== null) throw new Error(`turnserver -c ${file} ended with ${server.exitCode}`)
-    await pause(20)
-  }
+  await untilListening(server, port)
   return async () => {
     server.kill('SIGKILL')
     await ended
     rmSync(directory, { recursive: true })
   }
-}
-
-function isListening(port) {
-  const socket = connect(port, '127.0.0.1')
-  return once(socket, 'connect').then(() => true, () => false).finally(() => socket.destroy())
 }

@@ -6,6 +6,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { skipUnless } from '../../../../Clients/JavaScript/test/support/skip.js'
+import { untilListening } from './listening.js'
 
 const program = String(spawnSync('sh', ['-c', 'realpath -e "$(command -v glewlwyd)"']).stdout).trim()
 /** Where Debian's packages are installed or unpacked. */
@@ -25,13 +26,10 @@ export class Glewlwyd {
     this.issuer = `${this.url}/api/oidc`
     this.#prepare(port)
     this.#process = spawn(program, ['--config-file=conf'], { cwd: this.#directory })
-    await new Promise((resolve, reject) => {
-      let said = ''
-      for (const stream of [this.#process.stdout, this.#process.stderr]) {
-        stream.on('data', data => /Glewlwyd started/.test(said += data) && resolve())
-      }
-      this.#process.on('exit', () => reject(new Error(said)))
-    })
+    let log = ''
+    for (const stream of [this.#process.stdout, this.#process.stderr]) stream.on('data', data => (log += data))
+    // Glewlwyd logs that it has started before it listens, so only its port shows that it is ready.
+    await untilListening(this.#process, port).catch(error => Promise.reject(new Error(`${error.message}:\n${log}`)))
     await this.#become('admin')
     const { privateKey, publicKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })
     await this.call('POST', 'mod/plugin', { module: 'oidc', name: 'oidc', parameters: {
