@@ -68,6 +68,11 @@ struct ServerFrameTests {
                 "nodes":["http://a:8001","https://b.example"]}
                 """)
         #expect(try parse(frame) == .welcome(welcome))
+
+        var rewound = welcome
+        rewound.rewound = true
+        #expect(String(buffer: rewound.text).hasSuffix(#","rewound":true}"#))
+        #expect(try parse(String(buffer: rewound.text)) == .welcome(rewound))
     }
 
     @Test("caught_up, accepted, skipped")

@@ -23,6 +23,9 @@ public struct WelcomeFrame: TextFrame, Sendable, Equatable {
     public var features: [String] = []
     /// The node reaches no majority of its cluster, so messages may wait. The session ends when that changes.
     public var isLimited: Bool = false
+    /// The cluster lacks the message that the client has named in `seen`, so it has gone back in time. Seqs that the
+    /// client knows may now belong to other messages, as after a change of `clusterID`.
+    public var rewound: Bool = false
     /// This node's entry in `nodes`. The client may have reached it under another URL.
     package var nodeURL: String?
     public init(
@@ -56,6 +59,7 @@ public struct WelcomeFrame: TextFrame, Sendable, Equatable {
         time = try json.optional("time", "a time", \.microseconds)
         features = try json.optional("features") ?? []
         isLimited = try json.optional("limited") ?? false
+        rewound = try json.optional("rewound") ?? false
         nodeURL = try json.optional("node_url")
     }
 
@@ -72,6 +76,7 @@ public struct WelcomeFrame: TextFrame, Sendable, Equatable {
         if let time { json.field("time", microseconds: time) }
         if !features.isEmpty { json.field("features", features) }
         if isLimited { json.field("limited", true) }
+        if rewound { json.field("rewound", true) }
         if let nodeURL { json.field("node_url", nodeURL) }
     }
 }
