@@ -12,7 +12,7 @@ struct Roost: AsyncParsableCommand {
             DashboardCommand.self, DoctorCommand.self, PlanCommand.self, LeaveCommand.self,
             RemoveCommand.self, ReplicationCommand.self, TeamCommand.self, UsersCommand.self, GroupsCommand.self,
             KeysCommand.self, APIKeysCommand.self,
-            BackupCommand.self, RestoreCommand.self, ExportCommand.self, ImportCommand.self,
+            BackupCommand.self, RestoreCommand.self, TakeOverCommand.self, ExportCommand.self, ImportCommand.self,
             RegisterCommand.self, LoginCommand.self,
             WebSocketCommand.self, CallCommand.self, BenchEntry.self, RecoverCommand.self, SimulateEntry.self,
             TortureEntry.self, PopulateCommand.self,

@@ -15,7 +15,8 @@ enum FileChore: Comparable {
 
     struct Role {
         var isHolder: Bool
-        var isLeader: Bool
+        /// Whether this node ends removals. The leader does, unless it must leave the bucket alone.
+        var forgets: Bool
         var usesBucket: Bool
         /// Copies that were last checked before this time are scrubbed; UNIX seconds.
         var scrubsBefore: Int
@@ -23,7 +24,7 @@ enum FileChore: Comparable {
 
     static func all(for record: FileRecord?, copy: FileDirectory.Copy?, isDamaged: Bool, as role: Role) -> [FileChore] {
         guard let record, record.stage != .removed else {
-            return (copy != nil ? [.delete] : []) + (record != nil && role.isLeader ? [.forget] : [])
+            return (copy != nil ? [.delete] : []) + (record != nil && role.forgets ? [.forget] : [])
         }
         // Until a file is stored, its upload is in charge of it.
         guard record.stage == .stored else { return [] }

@@ -89,9 +89,10 @@ extension FileStore {
         let days = node.configuration.durability.scrubDays
         let role = FileChore.Role(
             isHolder: placement.holders[Int(partition.value)].contains(node.nodeID),
-            isLeader: placement.led.contains(partition), usesBucket: bucket != nil,
+            forgets: placement.led.contains(partition) && (bucket == nil || !placement.isRehearsal),
+            usesBucket: bucket != nil && !placement.isRehearsal,
             scrubsBefore: days == 0 ? .min : Int(node.wall() / 1_000_000) - days * 86_400)
-        guard role.isHolder && !role.usesBucket || role.isLeader || !copies.isEmpty else { return [] }
+        guard role.isHolder && !role.usesBucket || role.forgets || !copies.isEmpty else { return [] }
 
         let damaged = state.withLockedValue { $0.damaged }
         var jobs: [Job] = []
@@ -147,7 +148,7 @@ extension FileStore {
     }
 
     private func handOver(_ record: FileRecord, _ placement: PartitionPlacement) async throws {
-        if let bucket {
+        if let bucket, !placement.isRehearsal {
             if try await bucket.get(0..<1, of: record.id) == nil {
                 try await move(record, to: bucket, for: FilePace.upkeep)
             }

@@ -11,6 +11,8 @@ internal import RoostServer
 
 /// The bytes of files, as one node sees them. An upload lands on this node's disk first. From there it goes to the bucket,
 /// or the replicas of its partition fetch it, in the same way as they would after losing a disk.
+///
+/// During a rehearsal the bucket may still belong to the live cluster. It is then only read, and files stay on disks.
 final class FileStore: Sendable {
     struct State {
         var fetches: [FileID: Task<FileCopyRead.Progress, Never>] = [:]
@@ -116,7 +118,7 @@ final class FileStore: Sendable {
             try await node.apply(FileCommand(record.id, .receive(digest: digest)), explaining: [.conflict: other])
             received.digest = digest
         }
-        if let bucket {
+        if let bucket, await !node.isRehearsal() {
             try await move(received, to: bucket, for: record.owner)
         } else {
             try await replicate(received)

@@ -85,6 +85,12 @@ package struct NodeFacts: Sendable, Equatable {
         self.joinsOnly = joinsOnly
     }
 
+    /// Whether the cluster was restored and has not taken over. It may then run beside the cluster that it was copied
+    /// from, so it must leave the outside world alone. A node that lacks the newest ring errs on the side of true.
+    package var isRehearsal: Bool {
+        founded.map { ClusterLineage.beginsAsRehearsal($0.clusterID) } == true && ring?.hasTakenOver != true
+    }
+
     package func givenBack(in partition: PartitionID) -> GivenBack? { givenBack.first { $0.partition == partition } }
 
     /// This node's replicas of the partition with a lower number have been given back.

@@ -29,6 +29,7 @@ const NOT_PLAYED = {
   'It decides only which credentials the nodes accept.': [
     'POST /admin/keys/rotate', 'DELETE /admin/keys/{key_id}', 'token',
     'POST /admin/apikeys', 'POST /admin/apikeys/{key}/rotate', 'DELETE /admin/apikeys/{key}',
+    'POST /admin/take-over', 'DELETE /admin/conversations/{conversation_id}/invites/{invite}',
   ],
   'It moves leaders and replicas, as the faults do, and changes no data.': [
     'POST /admin/drain', 'POST /admin/replication', 'POST /admin/leave', 'POST /admin/remove',

@@ -79,7 +79,7 @@ export class Cluster extends LocalCluster {
   async restore(folder) {
     await this.#killAll()
     rmSync(join(this.directory, 'data'), { recursive: true })
-    await this.run('restore', '--from', folder, '--id', this.nodes[0].id)
+    await this.run('restore', '--take-over', '--from', folder, '--id', this.nodes[0].id)
     await this.#startAll()
   }
 

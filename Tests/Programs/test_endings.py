@@ -2,13 +2,12 @@
 
 import contextlib
 import json
-import threading
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
 from company import assert_becomes, code_of, outcome
 from grants import GRANTS, Holder
 from provider import sign_on_company
+from receiver import webhook_receiver
 from team import PASSWORD, REPOSITORY, User, request, succeed, until
 from test_device_links import add_factor
 
@@ -127,26 +126,9 @@ def routes_with_secrets():
     return found
 
 
-@contextlib.contextmanager
-def push_receiver():
-    """Yields the URL of a webhook, and the list of the bodies that it gets."""
-    bodies = []
-
-    class Handler(BaseHTTPRequestHandler):
-        def do_POST(self):
-            bodies.append(self.rfile.read(int(self.headers["Content-Length"])).decode())
-            self.send_response_only(204)
-            self.end_headers()
-
-    with ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        yield f"http://127.0.0.1:{server.server_port}/", bodies
-        server.shutdown()
-
-
 @pytest.fixture(scope="module")
 def acme(tmp_path_factory):
-    with push_receiver() as (url, bodies):
+    with webhook_receiver() as (url, bodies):
         hook = {"url": url, "secret": "whsec_" + "A" * 32, "allow_private": True, "events": ["push.*"]}
         options = {"nodes": 3, "hooks": [hook], "admits_everybody": False}
         with sign_on_company(tmp_path_factory.mktemp("nodes"), PORT, **options) as company:

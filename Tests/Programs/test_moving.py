@@ -66,7 +66,7 @@ def test_an_import_carries_them_and_a_restore_ends_the_tokens(tmp_path):
         assert statuses(team) == (404, 200)
 
     shutil.rmtree(old / "n0")
-    said = subprocess.check_output([ROOST, "restore", "--from", "backups"], cwd=old, text=True)
+    said = subprocess.check_output([ROOST, "restore", "--take-over", "--from", "backups"], cwd=old, text=True)
     assert f'hook {hook["id"]} in "運用"' in said
     with Team(old, 19_470, 1) as team:
         assert statuses(team) == (200, 401)

@@ -25,8 +25,8 @@ OTHERS = """
     users create, users list, users search, users promote, users demote, users disable, users enable, users remove,
     users mark-bot, users mark-public, users reset-password, users reset-totp, users delete, users invite list,
     users invite revoke, users link, users unlink, users readmit, users tokens, users revoke-token, groups list,
-    groups delete, keys list, keys rotate, keys remove, apikeys list, apikeys revoke, backup, restore, import, register,
-    bench, recover, simulate, torture, populate, help"""
+    groups delete, keys list, keys rotate, keys remove, apikeys list, apikeys revoke, backup, restore, take-over,
+    import, register, bench, recover, simulate, torture, populate, help"""
 
 
 @pytest.fixture(scope="module")

@@ -100,7 +100,7 @@ class Person:
     def on_restore(self):
         self.acme.close()
         shutil.rmtree(self.acme.directory / "n0")
-        self.acme.run("restore", "--from", self.subject)
+        self.acme.run("restore", "--take-over", "--from", self.subject)
         self.acme.up()
         self.acme.boss = User(self.acme, self.acme.boss.username)
 

@@ -166,7 +166,7 @@ def test_a_restore_ends_reset_links_and_all_that_create_an_account(team, ann, bo
 def restore(team, place="backups"):
     team.close()
     shutil.rmtree(team.directory / "n0")
-    return team.run("restore", "--from", place)
+    return team.run("restore", "--take-over", "--from", place)
 
 
 def test_a_team_moves_to_another_cluster(team, ann, bob, group):

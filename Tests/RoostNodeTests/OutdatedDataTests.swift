@@ -78,10 +78,10 @@ import Testing
     @Test func aRestoreOrARecoveryReplacesWhatWasThere() {
         var generator: SeededGenerator = SeededGenerator(seed: 1)
         let (founded, unique) = (UUID128.version4(using: &generator), UUID128.version4(using: &generator))
-        let restored: UUID128 = ClusterLineage.successor(of: founded, unique: unique, milliseconds: 1_000)
-        let again: UUID128 = ClusterLineage.successor(of: founded, unique: unique, milliseconds: 2_000)
-        let withSlowClock: UUID128 = ClusterLineage.successor(of: again, unique: unique, milliseconds: 5)
-        let recovered: UUID128 = ClusterLineage.successor(of: withSlowClock, unique: unique)
+        let restored: UUID128 = ClusterLineage.restoring(founded, unique: unique, milliseconds: 1_000)
+        let again: UUID128 = ClusterLineage.restoring(founded, unique: unique, milliseconds: 2_000)
+        let withSlowClock: UUID128 = ClusterLineage.restoring(again, unique: unique, milliseconds: 5)
+        let recovered: UUID128 = ClusterLineage.recovering(withSlowClock, unique: unique)
         let ids: [UUID128] = [founded, restored, again, withSlowClock, recovered]
         for (old, new) in zip(ids, ids.dropFirst()) {
             #expect(ClusterLineage.replaces(new, old) && !ClusterLineage.replaces(old, new))
@@ -90,6 +90,24 @@ import Testing
         #expect(
             [0, 3_600_000, 86_401_000].map { ClusterLineage.isNewlyRestored(restored, at: $0) } == [true, true, false])
         #expect(!ClusterLineage.isNewlyRestored(founded, at: 0))
+    }
+
+    @Test func aRestoredClusterKnowsWhichOneItContinues() {
+        var generator = SeededGenerator(seed: 1)
+        let founded = UUID128.version4(using: &generator)
+        let stranger = UUID128.version4(using: &generator)
+        let recovered = ClusterLineage.recovering(founded, unique: .version4(using: &generator))
+        let restored = ClusterLineage.restoring(recovered, unique: .version4(using: &generator), milliseconds: 1_000)
+        #expect([founded, recovered, stranger].map { ClusterLineage.continues(restored, $0) } == [true, true, false])
+        #expect([founded, recovered, restored].map(ClusterLineage.beginsAsRehearsal) == [false, false, true])
+        #expect(!ClusterLineage.beginsAsRehearsal(ClusterLineage.recovering(restored, unique: stranger)))
+    }
+
+    @Test(arguments: [nil, UInt16(3)])
+    func aRingKeepsItsTakeOver(replication: UInt16?) throws {
+        var ring = Ring(version: 4, members: [], replication: replication)
+        ring.hasTakenOver = true
+        #expect(try Ring.decoded(ring.encoded) == ring)
     }
 
     @Test func aBlankNodeNamesClustersThatCannotBeOrdered() {

@@ -72,6 +72,7 @@ extension ProcessSuite {
             #expect(!joins.isEmpty && joins.allSatisfy { $0.contains("after the restore") && !$0.contains("WARN") })
             try await new.kill(0)
             #expect(try await new.transfer(1, "GET", address).body == Array(bytes.utf8))
+            try await new.roost("take-over", "--yes")
             #expect(try await new.roost("backup", "--to", place).contains("full"))
         }
 
@@ -204,6 +205,57 @@ extension ProcessSuite {
                     try await cluster.roost("restore", "--from", "s3://chat/a", environment: environment)
                     try await cluster.startAll()
                     _ = try await cluster.logIn(ada)
+                }
+            }
+        }
+
+        @Test("A rehearsal leaves the bucket alone", .needs(.minio), .timeLimit(.minutes(6)), arguments: [1, 3])
+        func rehearsalWithABucket(nodes: Int) async throws {
+            try await MinIO.run { minio in
+                let keys = try await minio.temporaryKeys()
+                let settings = """
+                    \(ProcessCluster.defaults),"partitions":2,"files":{"min_free_bytes":0,"s3":{"bucket":"chat",
+                    "endpoint":"\(minio.endpoint)","region":"\(MinIO.region)","access_key":"\(keys.id)",
+                    "secret_key":"\(keys.secret)","session_token":"\(keys.token)"}}
+                    """
+                let copy = try ProcessCluster(nodes: nodes, settings: settings)
+                defer { copy.remove() }
+                let place = copy.directory + "/backup"
+                let (account, talk, kept, erased) = try await ProcessCluster.run(nodes: 1, settings: settings) { live in
+                    let ada = try await live.account("ada")
+                    let talk = try await live.conversation("group", ada, with: [])
+                    let kept = try await live.share("kept", in: talk, by: ada)
+                    let erased = try await live.share("erased", in: talk, by: ada)
+                    try await live.roost("backup", "--to", place)
+                    try await live.say(#""op":"delete","seq":2"#, in: talk, by: ada)
+                    try await eventually("the live cluster erases it") {
+                        try await !minio.call("/chat").contains(erased)
+                    }
+                    return (ada, talk, kept, erased)
+                }
+                let before = try await minio.call("/chat")
+                try await copy.roost("restore", "--from", place)
+                try await copy.startAll()
+                let ada = try await copy.logIn(account)
+                let added = try await copy.share("added", in: talk, by: ada)
+                let marker = try await copy.share("marker", in: talk, by: ada)
+                // The round that deletes the second copy begins after all work on the first file has ended.
+                for (seq, file) in [(1, kept), (4, marker)] {
+                    try await copy.say(#""op":"delete","seq":\#(seq)"#, in: talk, by: ada)
+                    try await eventually("the copies on the disks are deleted", within: .seconds(60)) {
+                        (0..<nodes).allSatisfy { copy.copy(of: file, at: $0) == nil }
+                    }
+                }
+                for (file, text) in [(erased, "erased"), (added, "added")] {
+                    let address = try #require(try await copy.locate(file, for: ada).headers["location"])
+                    #expect(try await copy.transfer(0, "GET", address).body == Array(text.utf8))
+                }
+                #expect(try await minio.call("/chat") == before && before.contains(kept))
+
+                try await copy.roost("take-over", "--yes")
+                try await eventually("the bucket follows the restored cluster", within: .seconds(60)) {
+                    let listing = try await minio.call("/chat")
+                    return [kept, erased, added].map { listing.contains($0) } == [false, true, true]
                 }
             }
         }

@@ -60,7 +60,7 @@ extension ProcessSuite {
             let data = URL(fileURLWithPath: cluster.data(of: 0))
             if source == .backup {
                 try FileManager.default.removeItem(at: data)
-                try await cluster.useBackup("restore", "--from")
+                try await cluster.useBackup("restore", "--take-over", "--from")
             } else if source == .compacted {
                 try FileManager.default.removeItem(at: data)
                 try FileManager.default.moveItem(atPath: cluster.directory + "/compacted", toPath: data.path)
@@ -124,7 +124,7 @@ extension ProcessSuite {
             try await node.cluster.useBackup("restore", "--check", "--backup", "1", "--from")
             try await node.cluster.kill(0)
             try FileManager.default.removeItem(atPath: node.cluster.data(of: 0))
-            try await node.cluster.useBackup("restore", "--from")
+            try await node.cluster.useBackup("restore", "--take-over", "--from")
             try await node.cluster.startAll()
             try await eventually("the restored cluster speaks the newest version again") {
                 try await node.call("GET", group, as: "bob").json["active_at"] != .null

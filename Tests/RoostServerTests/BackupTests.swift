@@ -127,11 +127,32 @@ import Testing
         #expect(ring?.members.map(\.node) == ["a"] && ring?.speaks == PeerFrameCodec.versions.upperBound)
     }
 
-    @Test("Another cluster of the same name gets a full backup")
+    @Test("Another cluster of the same name is refused, and told how to restore")
     func otherHistory() async throws {
         try await cluster.backUp()
         cluster.id.set("2")
+        let error = await #expect(throws: NodeRunError.self) { try await cluster.backUp() }
+        #expect(error?.exitCode == 73 && error?.message.contains("roost restore --from \(cluster.place)") == true)
+        #expect(try await cluster.store.numbers() == [1])
+    }
+
+    @Test("A restored cluster goes on with a full backup once it has taken over, and the former one is then refused")
+    func successor() async throws {
+        try await cluster.backUp()
+        cluster.id.set(ClusterLineage.restoring(.zero, unique: .zero, milliseconds: 1).description)
+        cluster.isRehearsal.set(true)
+        let error = await #expect(throws: NodeRunError.self) { try await cluster.backUp() }
+        #expect(error?.exitCode == 73 && error?.message.contains("roost take-over") == true)
+        cluster.isRehearsal.set(false)
         #expect(try await cluster.backUp().isFull)
+        cluster.id.set("1")
+        await #expect(throws: NodeRunError.self) { try await cluster.backUp() }
+    }
+
+    @Test("A rehearsal may have a destination of its own")
+    func rehearsal() async throws {
+        cluster.isRehearsal.set(true)
+        for number in 1...2 { #expect(try await cluster.backUp().number == number) }
     }
 
     @Test("A cluster with a node before 1.4 is refused")

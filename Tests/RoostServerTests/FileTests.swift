@@ -38,7 +38,7 @@ import Testing
                 for: stage.map {
                     FileRecord(id: file, owner: .everybody, size: 9, index: 1, createdAt: 0, chargedUntil: 0, stage: $0)
                 }, copy: size.map { .init(size: $0, checkedAt: checkedAt) }, isDamaged: false,
-                as: .init(isHolder: holds, isLeader: holds, usesBucket: false, scrubsBefore: 5))
+                as: .init(isHolder: holds, forgets: holds, usesBucket: false, scrubsBefore: 5))
         }
         #expect(chores(.stored, size: 9) == [] && chores(.received, size: 9, holds: false) == [])
         #expect(chores(.stored, size: nil) == [.fetch] && chores(.stored, size: 8) == [.fetch])

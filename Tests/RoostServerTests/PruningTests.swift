@@ -117,6 +117,34 @@ import Testing
         #expect(try await numbers() == [1, 2])
     }
 
+    /// Version 1.5 let a cluster that had lost its data write to the place of the real backups.
+    @Test("The newest backup of an unrelated cluster stays")
+    func unrelatedCluster() async throws {
+        try cluster.upload(file, "some bytes")
+        for name in ["ada", "bob"] { try await backUp(adding: name) }
+        var empty = try await cluster.store.manifest(numbered: 2)
+        empty.number = 3
+        empty.cluster.id = "2"
+        empty.parts = [BackupManifest.Part()]
+        try await cluster.store.commit(empty, after: cluster.store.newest())
+        cluster.id.set("2")
+        try cluster.remove(file)
+        #expect(try await backUp(adding: "cyd", keeping: 1) == [1, 3])
+        #expect(try await backUp(adding: "dan", keeping: 1) == [4])
+        #expect(try await cluster.restoredNames(2) == ["ada", "bob"])
+        #expect(try await ScriptedCluster.finds("some bytes", in: cluster.restore(2).directory + "/files"))
+    }
+
+    @Test("A restored cluster removes the backups of its own past, but not of a stranger", arguments: [true, false])
+    func restoredCluster(isRelated: Bool) async throws {
+        let first = UUID128(high: 0, low: 1)
+        cluster.id.set(first.description)
+        try await backUp(adding: "ada")
+        let origin = isRelated ? first : UUID128(high: 0, low: 2)
+        cluster.id.set(ClusterLineage.restoring(origin, unique: .zero, milliseconds: 1).description)
+        #expect(try await backUp(adding: "bob", keeping: 1) == (isRelated ? [1] : []))
+    }
+
     @Test("Backups of format 1 go together")
     func format1() async throws {
         for name in ["first", "second"] { try await cluster.backUpInFormat1(name) }

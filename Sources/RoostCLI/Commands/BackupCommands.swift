@@ -11,7 +11,7 @@ struct BackupCommand: AsyncParsableCommand {
         abstract: "Back up a running cluster to a directory or to S3.",
         discussion: """
             One run at any node covers the whole cluster, attachments included. It copies only what is new since the \
-            last backup in the same place.
+            last backup in the same place. A place that has the backups of another cluster is refused.
 
             For S3 set AWS_REGION or AWS_ENDPOINT_URL_S3. Keys come from AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and \
             AWS_SESSION_TOKEN, a web identity, ~/.aws/credentials, or the container's role.
@@ -58,9 +58,11 @@ struct RestoreCommand: AsyncParsableCommand {
         commandName: "restore",
         abstract: "Make a new cluster from a backup.",
         discussion: """
-            Stop the old cluster, and run this once, for one node of the cluster file. Then start all nodes, the others \
-            with empty data directories: they are filled from this one. The nodes, their number and the replication may \
-            differ from those of the old cluster.
+            Run this once, for one node of the cluster file. Then start all nodes, the others with empty data \
+            directories: they are filled from this one. The nodes, their number and the replication may differ from \
+            those of the old cluster.
+
+            The new cluster is a rehearsal, which can run beside the old one, until you run `roost take-over`.
             """)
 
     @Option(help: "A directory, or s3://bucket/prefix.")
@@ -72,6 +74,9 @@ struct RestoreCommand: AsyncParsableCommand {
     @Option(help: "The node that gets the data (default: the first whose host is this machine).")
     var id: String?
 
+    @Flag(help: "Replace the old cluster at once, without a rehearsal. The old one must be stopped for good.")
+    var takeOver = false
+
     @Flag(help: "Only list the backups.")
     var list = false
 
@@ -82,6 +87,7 @@ struct RestoreCommand: AsyncParsableCommand {
     @OptionGroup var config: ConfigOptions
 
     func run() async throws {
+        try require(!takeOver || !list && !check, "--list and --check restore nothing: leave out --take-over")
         guard isFolder(from) != false else {
             throw Failure("\(from) is a file: give --from the directory that roost backup wrote to", .ioError)
         }
@@ -89,7 +95,11 @@ struct RestoreCommand: AsyncParsableCommand {
         let restore = try await Restore(from: store, number: backup)
         let name = "backup \(restore.manifest.number) of \(restore.manifest.moment)"
         if list {
-            for manifest in try await store.manifests() { Console.out(manifest.summary) }
+            let manifests = try await store.manifests()
+            for manifest in manifests {
+                let isOwn = manifests.last.map(manifest.isOfSameHistory) == true
+                Console.out(manifest.summary + (isOwn ? "" : ", of another cluster"))
+            }
         } else if check {
             try await restore.check()
             Console.out("\(name) is intact")
@@ -97,12 +107,15 @@ struct RestoreCommand: AsyncParsableCommand {
             let config = try config.load()
             let own = try config.localNodes(id: id)[0]
             let owner = PlaceOwner(of: own.dataDirectory)
-            let notes: [String] = try await restore.write(to: own, of: config)
+            let notes: [String] = try await restore.write(to: own, of: config, takesOver: takeOver)
             try owner?.take(own.dataDirectory)
             Console.out("restored \(name) to \(own.dataDirectory): start \(own.id) now")
             let others = config.nodes.filter { $0.id != own.id }.map(\.id.name).joined(separator: ", ")
             if !others.isEmpty { Console.out("start \(others) with empty data directories; do not restore there") }
             for note in notes { Console.out(note) }
+            guard !takeOver else { return }
+            Console.out("\nThe cluster is a rehearsal, in which people can chat. \(Restore.rehearsalLimits)")
+            Console.out("If it replaces the old cluster, run this once it has started: roost take-over")
         }
     }
 }

@@ -90,6 +90,13 @@ private struct RevokeInvite: AsyncParsableCommand {
     }
 }
 
+extension JSONValue {
+    /// Formats a field that holds UNIX seconds for printing.
+    func time(_ key: String) -> String? {
+        self[key]?.doubleValue.map { Date(timeIntervalSince1970: $0).formatted(.iso8601) }
+    }
+}
+
 /// The fields of an invite, formatted for printing.
 private struct InviteRow {
     let id: String
@@ -99,12 +106,9 @@ private struct InviteRow {
     let groups: String
 
     init(_ invite: JSONValue) {
-        func time(_ key: String) -> String? {
-            invite[key]?.doubleValue.map { Date(timeIntervalSince1970: $0).formatted(.iso8601) }
-        }
         id = invite["id"]?.stringValue ?? "?"
-        created = time("created_at") ?? "?"
-        expires = time("expires_at") ?? "never"
+        created = invite.time("created_at") ?? "?"
+        expires = invite.time("expires_at") ?? "never"
         used = "\(invite["uses"]?.intValue ?? 0) of \(invite["max_uses"]?.intValue.map(String.init) ?? "any number")"
         groups = String(invite["conversation_ids"]?.arrayValue?.count ?? 0)
     }

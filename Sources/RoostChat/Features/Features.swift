@@ -31,8 +31,8 @@ extension Feature {
 /// The database lookups that belong to single features. Each feature declares its protocol in its own folder, and
 /// `ChatStore` includes them all.
 package protocol FeatureStores: BadgeStore, DirectSideStore, DirectoryStore, ErasureStore, FootprintStore, GroupStore,
-    JournalStore, OwnerlessStore, PeopleStore, PushStore, ReadingStore, ReplacedChangeStore, RetentionStore,
-    RevisionStore, TallyStore, ThreadStore
+    InviteStore, JournalStore, OwnerlessStore, PeopleStore, PushStore, ReadingStore, ReplacedChangeStore,
+    RetentionStore, RevisionStore, SentTimeStore, TallyStore, ThreadStore
 {}
 
 /// The list of all features, and of what they add to a partition.

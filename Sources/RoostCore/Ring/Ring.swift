@@ -11,6 +11,8 @@ package struct Ring: Sendable, Equatable {
     /// The number of replicas of each partition. It is nil until an operator changes the number with which the cluster
     /// was founded.
     package var replication: UInt16?
+    /// Whether an operator has said that this restored cluster replaces the old one, which ends its rehearsal.
+    package var hasTakenOver: Bool = false
     package init(version: UInt64, members: [RingMember], replication: UInt16? = nil) {
         self.version = version
         self.replication = replication
@@ -19,12 +21,12 @@ package struct Ring: Sendable, Equatable {
 }
 
 extension Ring: WireValue, BinaryCodable {
-    /// Encodes the ring. If `replication` is set, it comes first, behind a marker: an empty ring of version 0, which no
-    /// cluster has. Nodes that speak only version 1 of the peer protocol cannot read that marker.
+    /// Encodes the ring. Its optional fields come first, each as a number behind a marker: an empty ring of version 0,
+    /// which no cluster has. The number 0 stands for `hasTakenOver`, and any other is `replication`.
     package func encode(into buffer: inout ByteBuffer) {
-        if let replication {
+        for case let number? in [hasTakenOver ? 0 : nil, replication] {
             buffer.write(UInt64(0), [RingMember]())
-            buffer.writeVarint(replication)
+            buffer.writeVarint(number)
         }
         buffer.write(version, members)
     }
@@ -33,13 +35,16 @@ extension Ring: WireValue, BinaryCodable {
         var version = try buffer.readVarint()
         var members: [RingMember] = try buffer.readArray()
         var replication: UInt16?
-        if version == 0, members.isEmpty {
-            replication = try buffer.readVarint(as: UInt16.self, "replication")
+        var hasTakenOver = false
+        while version == 0, members.isEmpty {
+            let number = try buffer.readVarint(as: UInt16.self, "replication")
+            if number == 0 { hasTakenOver = true } else { replication = number }
             version = try buffer.readVarint()
             members = try buffer.readArray()
         }
         for (a, b) in zip(members, members.dropFirst()) where a.node >= b.node { throw .invalid("order of members") }
         self.init(version: version, members: members, replication: replication)
+        self.hasTakenOver = hasTakenOver
     }
 }
 

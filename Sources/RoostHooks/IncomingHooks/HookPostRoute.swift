@@ -53,6 +53,7 @@ struct HookPostRoute: FeaturePart {
             try await services.gate.account(hook.user, onlyReading: false)?.disabled == false,
             try await services.gate.account(hook.creator, onlyReading: false)?.isDeleted != true
         else { throw Self.noService }
+        if await node.isRehearsal() { throw Problem.rehearsal(refusing: "incoming webhooks") }
         return hook
     }
 

@@ -20,7 +20,7 @@ extension Node {
             gossip.announce(device)
             watchers.changed(user.id)
             streams.join(device, to: admitted.partitions)
-            device.onCore { $0.start() }
+            device.onCore { $0.start(isRewound: admitted.isRewound) }
             for feature in features.all { feature.opened(device) }
         }
         return device

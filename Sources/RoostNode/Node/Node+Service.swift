@@ -16,6 +16,7 @@ extension Node: NodeService {
     package nonisolated func wall() -> Int64 { context.clusterTime }
     package nonisolated func now() -> UInt64 { context.clock.now() }
     package func clusterID() async -> UUID128 { ring.record?.clusterID ?? .zero }
+    package func isRehearsal() async -> Bool { life.isRehearsal }
 
     package func makeUUID() async -> UUID128 { .version4(using: &life.generator) }
 
@@ -160,7 +161,7 @@ extension Node: NodeService {
         PartitionPlacement(
             ringVersion: ring.version, holders: ring.layout, peers: links.others,
             led: Set(streams.partitions(ledBy: context.id).filter { replicas[$0] != nil }),
-            unconfirmed: unconfirmedPartitions)
+            unconfirmed: unconfirmedPartitions, isRehearsal: life.isRehearsal)
     }
 
     package func replicaStatus(of partition: PartitionID, index: UInt64, at node: NodeID) async -> ReplicaStatus? {

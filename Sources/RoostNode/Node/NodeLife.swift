@@ -35,6 +35,9 @@ final class NodeLife {
     /// one.
     func closeTurn() { isTurnScheduled = false }
 
+    /// Whether the cluster was restored and has not taken over from the old one.
+    var isRehearsal: Bool { facts.isRehearsal }
+
     /// Changes `facts` in memory at once, and calls `synced` when they are on disk.
     func saveFacts(_ change: (inout NodeFacts) -> Void = { _ in }, synced: @escaping @Sendable () -> Void = {}) {
         change(&facts)

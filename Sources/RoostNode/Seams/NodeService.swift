@@ -54,6 +54,8 @@ package protocol NodeService: Sendable {
     func remember(_ people: [UserID: Person], for list: ConversationList) async
     /// The cluster's id, which is zero until it is founded.
     func clusterID() async -> UUID128
+    /// Whether the cluster was restored and has not taken over from the old one.
+    func isRehearsal() async -> Bool
     /// Whether `sender` may write to `host` first.
     func knock(_ sender: Viewer, at host: UserID) async -> Reception
     /// The ids of those of `people` who are hidden from a guest or a customer. Nil if a partition does not answer.
@@ -124,6 +126,7 @@ package struct PartitionPlacement: Sendable, Equatable {
     package var led: Set<PartitionID>
     /// The partitions in which this node may have another history than their leader.
     package var unconfirmed: Set<PartitionID> = []
+    package var isRehearsal: Bool = false
 }
 
 package struct SessionRequest: Sendable {
@@ -150,6 +153,8 @@ package struct SessionRequest: Sendable {
     package var features: [String] = []
     /// The most events that are replayed when it opens.
     package var backlog: UInt64?
+    /// The newest message that the device has, if it wants to be told when the cluster lacks that.
+    package var seen: SeenMessage?
     package var asksForLean: Bool { features.contains("lean") && features.contains("state") }
     /// The token's expiry, UNIX seconds.
     package var tokenExpires: Double
@@ -367,6 +372,7 @@ package struct NodeView: Sendable {
     package var alerts: [Alert] = []
     package var recent = Recent()
     package var refused: [RefusedPeer] = []
+    package var isRehearsal: Bool = false
 }
 
 /// One device of a user, as the presence table has it.

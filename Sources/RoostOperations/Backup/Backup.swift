@@ -7,6 +7,14 @@ internal import RoostServer
 /// `roost backup`: copies a snapshot of each partition of a running cluster, and the attachments. Decision 18 explains
 /// the order.
 package struct Backup {
+    /// What the cluster says of itself when a backup begins.
+    private struct Source: Decodable {
+        var name: String
+        var id: String
+        var partitions: UInt16
+        var rehearsal: Bool?
+    }
+
     private let client: DataClient
     private let store: BackupStore
     package private(set) var manifest: BackupManifest
@@ -31,11 +39,9 @@ package struct Backup {
     private static func attempt(from client: DataClient, to store: BackupStore, isFull: Bool) async throws -> Backup {
         let previous = try await store.newest()
         let last = if let previous { try await store.manifest(previous) } else { BackupManifest?.none }
-        let cluster = try await client.begin("backup")
-        if let other = last?.cluster.name, other != cluster.name {
-            throw NodeRunError(
-                .cannotCreate, "\(store.location) has backups of the cluster \(other): use another place")
-        }
+        let source = try await client.begin("backup", as: Source.self)
+        let cluster = DataClient.Cluster(name: source.name, id: source.id, partitions: source.partitions)
+        if let last { try requireOwn(last, in: store, of: cluster, isRehearsal: source.rehearsal == true) }
         try await client.requireUpgraded()
         let earlier = isFull || last?.cluster != cluster ? [] : last?.parts ?? []
         var backup = Backup(
@@ -51,6 +57,25 @@ package struct Backup {
         }
         if backup.unreadable.isEmpty, backup.losses.isEmpty { try? await client.noteBackup() }
         return backup
+    }
+
+    /// Refuses a destination whose newest backup belongs to another history. Otherwise a cluster that has lost its data,
+    /// or a trial, would push the backups that matter out of `--keep`.
+    private static func requireOwn(
+        _ newest: BackupManifest, in store: BackupStore, of cluster: DataClient.Cluster, isRehearsal: Bool
+    ) throws(NodeRunError) {
+        let isReplaced =
+            newest.cluster.name == cluster.name && ClusterLineage.replaces(cluster.uuid, newest.cluster.uuid)
+        if newest.cluster == cluster || isReplaced && !isRehearsal { return }
+        let remedy =
+            isReplaced
+            ? "This cluster is a rehearsal. If it replaces that one, run `roost take-over`."
+            : "If this cluster has lost its data, stop it, move its data directories away, and run "
+                + "`roost restore --from \(store.location)`."
+        throw NodeRunError(
+            .cannotCreate,
+            "nothing was written, because \(store.location) belongs to another cluster: \"\(newest.cluster.name)\", whose "
+                + "newest backup is of \(newest.moment). \(remedy) Otherwise choose another destination")
     }
 
     private var name: ObjectName? { try? ObjectName(of: manifest.json, in: manifest.number) }

@@ -54,6 +54,11 @@ package struct BackupManifest: Codable, Sendable {
         }
     }
 
+    /// Whether this is a backup of the same cluster as `later`, or of one that has become that cluster.
+    package func isOfSameHistory(as later: BackupManifest) -> Bool {
+        cluster == later.cluster || ClusterLineage.continues(later.cluster.uuid, cluster.uuid)
+    }
+
     var isValid: Bool {
         (1...ObjectName.maxNumber).contains(number) && (increment?.logs.count ?? parts.count) == cluster.partitions
     }

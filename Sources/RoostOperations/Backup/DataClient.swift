@@ -17,6 +17,7 @@ package final class DataClient: Sendable {
         var partitions: UInt16
 
         var partitionIDs: [PartitionID] { (0..<partitions).map { PartitionID($0) } }
+        var uuid: UUID128 { UUID128(id) ?? .zero }
     }
 
     /// An answer that another attempt would not change, or any refusal by the one replica that was asked.

@@ -24,11 +24,13 @@ struct DataRoutes: FeaturePart {
         table.post("/admin/data/begin", .admin) { request in
             let purpose: String = try request.json().optional("purpose") ?? ""
             request.audit.set(String(purpose.prefix(128)))
-            let id = await node.view().clusterID
+            let id = await node.clusterID()
+            let isRehearsal = await node.isRehearsal()
             guard id != .zero else { throw Problem.unavailable("the cluster is not founded yet") }
             return .object {
                 $0.field("name", node.configuration.cluster)
                 $0.field("id", id.description)
+                $0.field("rehearsal", isRehearsal)
                 $0.field("partitions", node.configuration.partitions)
                 $0.field("issuers", node.configuration.auth.issuers.map(\.name))
                 $0.field("max_members", node.configuration.limits.maxMembers)

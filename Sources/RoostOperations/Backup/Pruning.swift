@@ -14,7 +14,8 @@ package struct Pruning {
     private var needed: Set<Int> = []
     private var keepsFormat1 = false
 
-    /// Keeps the newest `count` backups, and removes the others. Returns the numbers of the removed backups.
+    /// Keeps the newest `count` backups and the newest one of each unrelated cluster, and removes the others. Returns the
+    /// numbers of the removed backups.
     /// - Parameter newest: the backup that this run has finished. It is one of those that are kept.
     package static func keep(_ count: Int, through newest: BackupManifest, in store: BackupStore) async throws -> [Int]
     {
@@ -41,18 +42,40 @@ package struct Pruning {
             if try await store.numbers().last != newest.number { return [] }
             throw store.medium.damage("snapshots", "lacks files that it shares with them; take a backup with --full")
         }
-        for number in numbers.suffix(max(1, count)) {
-            guard let name = try await store.name(in: "backups/\(number)") else { continue }
+        var old: [Int] = []
+        var keptClusters: Set<String> = []
+        for (age, number) in numbers.reversed().enumerated() {
+            let isRecent = age < max(1, count)
+            guard let (name, manifest) = try await backup(number, mayBeDamaged: !isRecent) else {
+                if !isRecent { old.append(number) }
+                continue
+            }
+            let isLastOfOther = !manifest.isOfSameHistory(as: newest) && !keptClusters.contains(manifest.cluster.id)
+            // Backups of format 1 build on each other, so they are removed only all together, and the newest first.
+            guard isRecent || isLastOfOther || keepsFormat1 else {
+                old.append(number)
+                continue
+            }
+            keptClusters.insert(manifest.cluster.id)
             mark([name])
-            if number < newest.number { try await mark(store.manifest(name)) }
+            if number < newest.number { try await mark(manifest) }
         }
-        // Backups of format 1 build on each other, so they are removed only all together, and the newest first.
-        let old = keepsFormat1 ? [] : Array(numbers.dropLast(max(1, count)))
-        for number in old.reversed() { try await store.medium.remove(["backups/\(number)"]) }
+        for number in old { try await store.medium.remove(["backups/\(number)"]) }
         for folder in ["snapshots", "claims"] + (keepsFormat1 ? [] : ["objects"]) {
             try await store.medium.list(folder) { [self] in try await store.medium.remove($0.filter(isGarbage)) }
         }
-        return old
+        return old.reversed()
+    }
+
+    /// Returns a backup's manifest with its name, or nil if the backup is gone.
+    /// - Parameter mayBeDamaged: whether a damaged manifest, from which nothing can be restored, counts as gone.
+    private func backup(_ number: Int, mayBeDamaged: Bool) async throws -> (ObjectName, BackupManifest)? {
+        do {
+            guard let name = try await store.name(in: "backups/\(number)") else { return nil }
+            return (name, try await store.manifest(name))
+        } catch let error as NodeRunError where mayBeDamaged && error.exitCode == NodeRunError.Code.damaged.rawValue {
+            return nil
+        }
     }
 
     /// Returns whether all objects that are marked as needed exist. The newest backup has not read the objects that it

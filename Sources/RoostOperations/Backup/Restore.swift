@@ -9,6 +9,11 @@ internal import RoostStorage
 /// `roost restore`: makes one node the only voter of a new cluster. The others start blank and are filled, as they are
 /// after `roost recover`.
 package struct Restore {
+    /// What a restored cluster does not do until it has taken over, in words for operators.
+    package static let rehearsalLimits: String =
+        "It sends no webhook and no push, changes nothing in a bucket, and writes to no other cluster's backups. Its API "
+        + "keys, incoming webhooks and the invite links of groups do not work."
+
     private let store: BackupStore
     package let manifest: BackupManifest
     private let contents: any BackupContents
@@ -28,8 +33,11 @@ package struct Restore {
     package func check() async throws { try await contents.check() }
 
     /// Returns what the operator must know about the credentials in the backup.
+    /// - Parameter takesOver: whether the new cluster replaces the old one at once, instead of being a rehearsal.
     @discardableResult
-    package func write(to own: ClusterConfig.Node, of config: ClusterConfig) async throws -> [String] {
+    package func write(to own: ClusterConfig.Node, of config: ClusterConfig, takesOver: Bool = false) async throws
+        -> [String]
+    {
         guard config.partitions == manifest.cluster.partitions else {
             throw NodeRunError(
                 .configuration,
@@ -49,7 +57,7 @@ package struct Restore {
             DataDirectory.condemn(directory, reason: DataDirectory.unfinishedRestore)
             let database = try SQLiteStore(directory: directory)
             do {
-                let notes: [String] = try await fill(database, own, config)
+                let notes: [String] = try await fill(database, own, config, takesOver: takesOver)
                 try database.close()
                 try DataDirectory.pardon(directory)
                 return notes
@@ -65,15 +73,15 @@ package struct Restore {
         }
     }
 
-    private func fill(_ database: SQLiteStore, _ own: ClusterConfig.Node, _ config: ClusterConfig) async throws
-        -> [String]
-    {
+    private func fill(
+        _ database: SQLiteStore, _ own: ClusterConfig.Node, _ config: ClusterConfig, takesOver: Bool
+    ) async throws -> [String] {
         var generator = SystemRandomNumberGenerator()
         let milliseconds = UInt64(max(0, Date().timeIntervalSince1970 * 1_000))
         let hasSnapshots = manifest.increment == nil
         let facts = NodeFacts(
-            restoring: UUID128(manifest.cluster.id) ?? .zero, at: milliseconds, to: own.id, of: config,
-            speaks: hasSnapshots ? UInt16(BackupManifest.format) : nil, using: &generator)
+            restoring: manifest.cluster.uuid, at: milliseconds, to: own.id, of: config,
+            speaks: UInt16(BackupManifest.format), takesOver: takesOver, using: &generator)
         let me = RaftPeer(node: own.id, store: facts.store)
         try database.saveFacts(facts)
 
@@ -95,7 +103,7 @@ package struct Restore {
                     replay, of: config.partitions, from: store, objects: objects, in: own.dataDirectory)
             }
         }
-        return credentials.notes
+        return credentials.notes(listingLive: takesOver)
     }
 
     // MARK: The data directory

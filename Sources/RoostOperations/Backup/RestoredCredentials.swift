@@ -6,7 +6,7 @@ internal import RoostStorage
 ///
 /// A restore cannot know what was revoked after the backup. Just as it ends all logins, it revokes agents' tokens,
 /// password reset links, device links and all links that create an account. Other credentials, such as API keys and
-/// incoming webhooks, work again and are only listed, because programs would fail if those were revoked.
+/// incoming webhooks, are kept, because programs would fail without them. They work once the cluster has taken over.
 struct RestoredCredentials {
     private static let undone: [String] = [
         "all else is as it was at the backup. Repeat what was done since:",
@@ -54,7 +54,8 @@ struct RestoredCredentials {
         return ends
     }
 
-    var notes: [String] {
+    /// - Parameter listingLive: whether to list the keys and webhooks. After a rehearsal, `roost take-over` does that.
+    func notes(listingLive: Bool) -> [String] {
         let tokens = "agents' tokens that have ended, and that their users must make again: \(endedTokens)"
         let live =
             "these incoming webhooks are live, even if they were ended after the backup. End such ones again:"
@@ -65,11 +66,11 @@ struct RestoredCredentials {
                 "recovery codes that were used after the backup work again, until their second factor is replaced. "
                     + "Accounts with a factor: \(factors)")
         }
-        if !keys.isEmpty {
+        if listingLive, !keys.isEmpty {
             notes.append("these API keys work, even if they were revoked after the backup. Revoke such ones again:")
             notes += keys
         }
-        if !hooks.isEmpty { notes += [live] + hooks }
+        if listingLive, !hooks.isEmpty { notes += [live] + hooks }
         return notes + Self.undone
     }
 }

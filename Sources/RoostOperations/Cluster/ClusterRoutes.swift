@@ -1,5 +1,6 @@
 internal import FoundationEssentials
 internal import NIOCore
+internal import RoostChat
 internal import RoostCore
 internal import RoostNode
 internal import RoostProtocol
@@ -21,6 +22,11 @@ struct ClusterRoutes: FeaturePart {
         table.post("/admin/leave", .admin) { try await leave($0) }
         table.post("/admin/remove", .admin) { try await remove($0) }
         table.post("/admin/replication", .admin) { try await setReplication($0) }
+        table.post("/admin/take-over", .admin) { _ in
+            guard await node.clusterID() != .zero else { throw Problem.unavailable("the cluster is not founded yet") }
+            if await node.isRehearsal() { try await node.apply(TakeOverCommand()) }
+            return .object { $0.field("status", "taken_over") }
+        }
         table.post("/admin/drain", .admin) { _ in
             await node.drain()
             return .object { $0.field("status", "drained") }
@@ -71,6 +77,7 @@ struct ClusterRoutes: FeaturePart {
         JSONText.object {
             $0.field("cluster", view.cluster)
             $0.field("cluster_id", view.clusterID.description)
+            $0.field("rehearsal", view.isRehearsal)
             $0.field("node_id", view.node.name)
             $0.field("client_url", clientURL)
             $0.field("version", Release.version)

@@ -24,6 +24,7 @@ struct NodeReport: Decodable {
         var refused: [Refused]?
         var alerts: [Alert]?
         var exposure: Exposure?
+        var rehearsal: Bool?
     }
     struct Alert: Decodable, Equatable {
         var what: String

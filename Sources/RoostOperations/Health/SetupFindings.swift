@@ -18,6 +18,17 @@ extension ClusterPicture {
                     : "Stop it. To add it, start it with an empty data directory and --join \(seed).")
         }
         return says.compactMap(\.file).flatMap(differences) + refused + twinFindings + versionFindings
+            + rehearsalFindings
+    }
+
+    private var rehearsalFindings: [Health.Finding] {
+        guard own.rehearsal == true else { return [] }
+        return [
+            .init(
+                .warning, "This restored cluster is a rehearsal", means: "People can chat. \(Restore.rehearsalLimits)",
+                first: "If it replaces the old cluster, make sure that the old one is stopped, and take over.",
+                run: "roost take-over")
+        ]
     }
 
     /// Findings about connected nodes whose id is also used by a second process, which the cluster refuses.

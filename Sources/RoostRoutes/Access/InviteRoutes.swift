@@ -1,5 +1,6 @@
 internal import NIOHTTP1
 internal import RoostChat
+internal import RoostCore
 internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
@@ -27,6 +28,10 @@ struct InviteRoutes: FeaturePart {
         table.post(path, .user) { try await create($0, to: $0.id("id"), by: $0.caller().user) }
         table.get(path, .user) { try await list(invites(to: $0.id("id"), for: $0.caller().user), to: $0.id("id")) }
         table.delete(path + "/:invite", .user) { try await revoke($0, to: $0.id("id"), by: $0.caller().user) }
+        table.get("/admin/group-invites", .admin) { try await listOfGroups($0) }
+        table.delete("/admin/conversations/:id/invites/:invite", .admin) {
+            try await revoke($0, to: $0.id("id"), by: admin)
+        }
         table.post("/admin/invites", .admin) { try await create($0, to: nil, by: admin) }
         table.get("/admin/invites", .admin) { _ in try await list(invites(to: nil, for: admin), to: nil) }
         table.delete("/admin/invites/:invite", .admin) { try await revoke($0, to: nil, by: admin) }
@@ -133,6 +138,28 @@ struct InviteRoutes: FeaturePart {
     private func list(_ invites: [Invite], to conversation: ConversationID?) -> Response {
         Response.object { $0.objects("invites", invites) { $0.fields(of: $1, to: conversation) } }
             .withCredential()
+    }
+
+    /// Lists the valid invites of all groups, partition by partition. The cursor is the id of a page's last group.
+    private func listOfGroups(_ request: Request) async throws -> Response {
+        let count = node.configuration.partitions
+        var after: ConversationID? = try request.query("cursor", as: ConversationID.self)
+        var partition: Int = after.map { Int(PartitionID(of: $0.uuid, count: count).value) } ?? 0
+        var groups: [GroupInvitesRead.Group] = []
+        while partition < count, groups.count < ReadLimits.conversations {
+            groups += try await node.ask(GroupInvitesRead(after: after), of: PartitionID(UInt16(partition)))
+            after = nil
+            partition += 1
+        }
+        let invites = groups.flatMap { group in group.invites.map { (invite: $0, group: group.listing) } }
+        return .object {
+            $0.objects("invites", invites) { json, item in
+                json.fields(of: item.invite, to: item.group.id)
+                json.field("conversation_id", item.group.id)
+                json.field("conversation_name", item.group.name)
+            }
+            $0.field("next_cursor", groups.count < ReadLimits.conversations ? nil : groups.last?.listing.id)
+        }
     }
 
     private func revoke(_ request: Request, to conversation: ConversationID?, by user: UserID) async throws -> Response

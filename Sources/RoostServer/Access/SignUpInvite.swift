@@ -75,7 +75,7 @@ package struct SignUpInvite: Sendable {
 extension NodeService {
     /// Returns the invite after checking that its creator may still invite people. Returns nil for an invite that is
     /// unknown or has expired.
-    /// - Throws: 404 if the invite's creator may no longer invite people.
+    /// - Throws: 404 if the invite's creator may no longer invite people, and 403 for a group's during a rehearsal.
     @discardableResult
     package func backedInvite(_ id: InviteID, to conversation: ConversationID?) async throws(Problem) -> Invite? {
         let unknown = Problem(.unknownInvite)
@@ -83,6 +83,7 @@ extension NodeService {
             InvitesRead(of: conversation, for: ChangeMembersCommand.theOperator),
             explaining: [.unknownConversation: unknown, .notMember: unknown, .notAllowed: unknown])
         guard let invite = all.first(where: { $0.id == id }) else { return nil }
+        if conversation != nil, await isRehearsal() { throw .rehearsal(refusing: "the invite links of groups") }
         // An imported invite may name a creator whose account was not imported. Such an invite stays valid.
         guard let sponsor = invite.sponsor, let maker = try await ask(AccountRead(sponsor)) else { return invite }
         guard maker.backs(invite), conversation == nil ? try await team()?.letsInvite(maker) == true : true else {

@@ -71,6 +71,15 @@ extension Problem {
 
     package static func conflict(_ detail: String) -> Problem { Problem(.conflict, "conflict", detail) }
 
+    /// Refuses a credential that a restore has brought back, because it may have been revoked after the backup.
+    /// - Parameter credentials: the name of that kind of credential, in the plural.
+    package static func rehearsal(refusing credentials: String) -> Problem {
+        Problem(
+            .forbidden, "rehearsal",
+            "this server was restored from a backup, and \(credentials) work only once its operator has run "
+                + "roost take-over")
+    }
+
     package static func limitExceeded(_ detail: String) -> Problem { Problem(.badRequest, "limit_exceeded", detail) }
 
     /// - Parameter wait: nanoseconds.

@@ -15,6 +15,9 @@ package actor APIKeyCache {
     private var staleAt: UInt64 = 0
     /// Whether all nodes run Roost 2.0. Until then, a rotation cannot keep a key's tokens, so they do not name the key.
     private var isUpgraded: Bool = false
+    /// Whether the keys were read during a rehearsal. They are not cached then, because a key that is revoked just
+    /// before the take-over must never work.
+    private var isRehearsal: Bool = false
     /// The origins that the keys are known to back, and until when. Requests read this without entering the actor.
     private let backed = NIOLockedValueBox<(origins: Set<TokenOrigin>, until: UInt64)>(([], 0))
     /// One at a time, however many callers guess.
@@ -22,13 +25,14 @@ package actor APIKeyCache {
 
     init(node: any NodeService) { self.node = node }
 
-    /// - Throws: 401, 503.
+    /// - Throws: 401, 403 during a rehearsal, or 503.
     func key(_ secret: String) async throws(Problem) -> APIKey {
         let hash = ConstantTime.digest(secret)
         let found = try await lookUp { keys, time in
             keys.first { ConstantTime.equal($0.hash.readableBytesView, hash) && $0.isValid(at: time) }
         }
         guard let found else { throw .unauthorized("the API key is unknown, revoked or expired") }
+        if isRehearsal { throw .rehearsal(refusing: "API keys") }
         return found
     }
 
@@ -64,10 +68,12 @@ package actor APIKeyCache {
     private func refresh() async -> Bool {
         defer { reading = nil }
         let began = node.now()
+        let wasRehearsal = await node.isRehearsal()
         guard let found = try? await node.ask(APIKeysRead()) else { return false }
         if !isUpgraded { isUpgraded = await node.isUpgraded() }
         keys = found
-        staleAt = began + Self.lifetime
+        isRehearsal = wasRehearsal
+        staleAt = wasRehearsal ? 0 : began + Self.lifetime
         backed.withLockedValue { [staleAt] in $0 = ([], staleAt) }
         return true
     }

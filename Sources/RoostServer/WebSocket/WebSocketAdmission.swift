@@ -3,6 +3,7 @@ internal import NIOCore
 internal import NIOHTTP1
 internal import RoostChat
 internal import RoostCore
+internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
 
@@ -131,7 +132,16 @@ final class WebSocketAdmission: HTTPService {
             }
             session.backlog = count
         }
+        if let text = query["seen"] { session.seen = try Self.seenMessage(text, of: caller.user) }
         return session
+    }
+
+    private static func seenMessage(_ text: String, of user: UserID) throws(Problem) -> SeenMessage {
+        let parts: [String] = text[...].parts(between: ",").map { String($0) }
+        guard parts.count == 3, let conversation = ConversationID(parts[0]), let seq = UInt64(parts[1]), seq > 0,
+            let sentAt = Double(parts[2]).flatMap(Timestamps.microseconds)
+        else { throw .invalid("seen must be the conversation_id, seq and sent_at of a message, with commas between") }
+        return SeenMessage(by: user, in: conversation, seq: seq, sentAt: sentAt)
     }
 
     /// Conversations as their user gets them over HTTP.

@@ -53,7 +53,8 @@ struct SimulationBackup {
         guard let disk = cluster.disk(of: node) else { throw Inconsistent() }
         let configuration = cluster.configuration
         let facts = NodeFacts(
-            restoring: former, at: 0, to: node, of: configuration, speaks: 2, using: &cluster.executor.generator)
+            restoring: former, at: 0, to: node, of: configuration, speaks: 2, takesOver: true,
+            using: &cluster.executor.generator)
         let voter = RaftPeer(node: node, store: facts.store)
         try disk.saveFacts(facts)
         for part in parts {

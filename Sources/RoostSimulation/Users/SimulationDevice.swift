@@ -49,6 +49,9 @@ package final class SimulationDevice: @unchecked Sendable {
     /// Like the SDKs, it tells what it had read and when it chose, and leaves a node that is silent or sends it away.
     package var followsSDKRules: Bool = false
     private var isWatchingSession: Bool = false
+    /// The newest message that it has had from the cluster with the id `clusterID`.
+    private var seen: SeenMessage?
+    private var clusterID: String?
     package private(set) var session: SimulationSession?
     package private(set) var sessions: [SimulationSession] = []
     package private(set) var home: NodeID?
@@ -171,6 +174,7 @@ package final class SimulationDevice: @unchecked Sendable {
         )
         request.backlog = backlog
         request.backing = backing
+        request.seen = followsSDKRules ? seen : nil
         cluster.ask(target) { [request] node in
             await node.openSession(request)
         } then: { [self] result in
@@ -399,7 +403,15 @@ package final class SimulationDevice: @unchecked Sendable {
 
     private func take(_ frame: ServerFrame) {
         switch frame {
+        case .welcome(let welcome):
+            let isSameCluster: Bool = welcome.clusterID == clusterID
+            if welcome.rewound, isSameCluster, let seen {
+                broken.append(Breach(.durable, "is told that \(seen.conversation) has lost seq \(seen.seq)"))
+            }
+            if welcome.rewound || !isSameCluster { seen = nil }
+            clusterID = welcome.clusterID
         case .message(_, let message):
+            see(message.seq, in: message.conversation, sentAt: message.sentAt)
             if let change = message.change {
                 guard let place = places[message.conversation]?[change.target] else { break }
                 received[message.conversation]?[place].apply(message)
@@ -451,6 +463,11 @@ package final class SimulationDevice: @unchecked Sendable {
         }
     }
 
+    private func see(_ seq: UInt64, in conversation: ConversationID, sentAt: Int64) {
+        guard sentAt > seen?.sentAt ?? .min else { return }
+        seen = SeenMessage(by: user, in: conversation, seq: seq, sentAt: sentAt)
+    }
+
     private func takeAccepted(_ answer: AcceptedFrame) {
         if let change = changes.take(answer) {
             onChanged?(self, change)
@@ -466,6 +483,7 @@ package final class SimulationDevice: @unchecked Sendable {
         guard let place = outbox.firstIndex(where: { $0.id == answer.id }) else { return }
         let sent = outbox.remove(at: place)
         accepted[answer.id] = answer
+        see(answer.seq, in: answer.conversation, sentAt: answer.sentAt)
         onAccepted?(self, sent, answer)
         tell(answer.id, .accepted(answer))
     }

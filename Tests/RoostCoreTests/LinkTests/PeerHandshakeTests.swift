@@ -152,7 +152,7 @@ import Testing
     func aNewerClusterIsBelievedOnlyWithTheSecret(_ secrets: (UInt64?, UInt64?)) {
         let former: UUID128 = UUID128(high: 1, low: 2)
         var a: End = Self.dialling("a", to: "b", secrets.0) {
-            $0.clusterID = ClusterLineage.successor(of: former, unique: former)
+            $0.clusterID = ClusterLineage.recovering(former, unique: former)
         }
         var b: End = Self.accepting("b", secrets.1) { $0.clusterID = former }
         Self.talk(&a, &b)

@@ -353,6 +353,8 @@ final class FakeNode: NodeService {
         state.withLockedValue { $0.view.clusterID }
     }
 
+    func isRehearsal() async -> Bool { state.withLockedValue { $0.view.isRehearsal } }
+
     func localPeople(_ users: [UserID], for list: ConversationList) async -> [UserID: Person] { [:] }
     func remember(_ people: [UserID: Person], for list: ConversationList) async {}
 

@@ -20,6 +20,7 @@ final class ScriptedCluster: Sendable {
     let directory = NSTemporaryDirectory() + "roost-backup-\(UUID())"
     let database: SQLiteStore
     let id = NIOLockedValueBox("1")
+    let isRehearsal = NIOLockedValueBox(false)
     let bytesSent = NIOLockedValueBox(0)
     private let files = NIOLockedValueBox<[String: [UInt8]]>([:])
 
@@ -95,7 +96,8 @@ final class ScriptedCluster: Sendable {
             return files.withLockedValue { $0[String(file)] }.map { (200, $0) } ?? (503, [])
         }
         guard let text = fields["request"] else {
-            return (200, Array(#"{"name":"test","id":"\#(id.value)","partitions":1}"#.utf8))
+            let cluster = #"{"name":"test","id":"\#(id.value)","partitions":1,"rehearsal":\#(isRehearsal.value)}"#
+            return (200, Array(cluster.utf8))
         }
         guard target.hasSuffix("piece") else {
             let request = try #require(ReadRequest(base64URL: text))

@@ -58,6 +58,7 @@ const deeds = {
   'DELETE /admin/users/*/link': (user) => [[user], 'unlinked'],
   'POST /admin/readmissions': () => ['A provider’s user', 'let back in'],
   'DELETE /admin/conversations/*/incoming-hooks/*': () => ['An incoming webhook', 'revoked'],
+  'DELETE /admin/conversations/*/invites/*': () => ['An invite link', 'revoked'],
   'POST /admin/invites': () => ['An invite', 'created'],
   'DELETE /admin/invites/*': () => ['An invite', 'revoked'],
   'POST /admin/conversations/*/members': (_, { action = '', users }) => [
@@ -67,6 +68,7 @@ const deeds = {
   'DELETE /admin/conversations/*/messages/*': () => ['A message', 'deleted'],
   'DELETE /admin/reports/*/*': () => ['A report', 'closed'],
   'POST /admin/drain': () => ['This node', 'drained'],
+  'POST /admin/take-over': () => ['The restored cluster', 'told to take over'],
   'POST /admin/leave': (_, { node_id = 'A node' }) => [node_id, 'told to leave the cluster'],
   'POST /admin/remove': (_, { node_id = 'A node' }) => [node_id, 'removed from the cluster'],
   'POST /admin/replication': (_, { replication }) => [

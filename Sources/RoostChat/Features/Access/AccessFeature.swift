@@ -7,7 +7,7 @@ enum AccessFeature: Feature {
     ]
     static let reads: [any DeclaredRead.Type] = [
         InvitesRead.self, InviteRead.self, DirectoryRead.self, ListingRead.self, RestrictionsRead.self,
-        ArchivedAccessRead.self, DepartureRead.self,
+        ArchivedAccessRead.self, DepartureRead.self, GroupInvitesRead.self,
     ]
     static let rows: [any TableRow.Type] = [
         RulesRow.self, GroupInvite.self, RestraintRow.self, Invite.self, Listing.self, Newcomer.self,

@@ -7,7 +7,8 @@ package struct FeedDuty: Duty {
     package enum Answer: Sendable {
         case proven(ClosedRange<UInt64>)
         case page(EventPage)
-        case unreadable
+        /// The events could not be read, or must not be posted yet.
+        case postponed
         case posted(FeedOutcome)
     }
 
@@ -67,10 +68,10 @@ package struct FeedDuty: Duty {
                 try $0.events(
                     partition: partition, after: range.lowerBound - 1, through: last, limit: .max, at: now.cluster)
             } then: { page, _ in
-                range.contains(page.through) ? .load(page.needs) { _ in .answer(.page(page)) } : .answer(.unreadable)
+                range.contains(page.through) ? .load(page.needs) { _ in .answer(.page(page)) } : .answer(.postponed)
             }
-            effects.append(.read(read, failed: .unreadable))
-        case .answered(.unreadable): progress.wait(until: now.monotonic + 500_000_000)
+            effects.append(.read(read, failed: .postponed))
+        case .answered(.postponed): progress.wait(until: now.monotonic + 500_000_000)
         case .answered(.page(let page)):
             through = page.through
             hadEvents = !page.events.isEmpty
@@ -94,7 +95,7 @@ package struct FeedDuty: Duty {
             let range = progress.begin(cursor: cursor.index, lastEvent: state.lastEventIndex, now: now.monotonic)
         else { return }
         lastEvent = state.lastEventIndex
-        effects.append(.proveLeadership(then: .proven(range), failed: .unreadable))
+        effects.append(.proveLeadership(then: .proven(range), failed: .postponed))
     }
 
     /// Pauses the feed in all partitions, after the webhook has responded that it is gone. A partition that misses the

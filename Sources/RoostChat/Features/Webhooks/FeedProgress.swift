@@ -46,7 +46,7 @@ struct FeedProgress: Sendable {
         return position + 1...(retryThrough ?? position + batch)
     }
 
-    /// The entries could not be read.
+    /// Ends a batch that was not posted, without counting it as a failure.
     mutating func wait(until time: UInt64) {
         isBusy = false
         notBefore = time

@@ -84,7 +84,8 @@ actor Device: CoreActor {
             startAt: startAt, signals: request.signals || request.streams || wantsState)
     }
 
-    func start() {
+    /// - Parameter isRewound: whether the cluster lacks the newest message that the device has.
+    func start(isRewound: Bool) {
         if request.speaksRoostV1 {
             var welcome = WelcomeFrame(
                 session: session, node: context.id, user: request.user, device: request.device,
@@ -94,6 +95,7 @@ actor Device: CoreActor {
                 clusterID: node.onCore { $0.ring.record?.clusterID.description }, time: node.onCore { $0.clock.time })
             welcome.features = SessionRequest.offeredFeatures
             welcome.isLimited = isLimited
+            welcome.rewound = isRewound
             welcome.nodeURL = node.onCore { $0.ring.clientURL(of: $0.context.id) }
             write(welcome)
         }

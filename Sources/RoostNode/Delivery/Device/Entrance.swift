@@ -8,6 +8,8 @@ final class Entrance: NodePart {
     /// The range of sessions that may open per second, unless the configuration sets a fixed rate. The rate falls as
     /// the node gets busier, and one core can sustain the lowest rate beside its other work.
     private static let opensPerSecond = 250...1_500
+    /// How long a session waits for the check of its device's newest message, in nanoseconds. An election takes less.
+    private static let patienceWithSeen: UInt64 = 2_000_000_000
 
     let life: NodeLife
     private let users: Users
@@ -56,13 +58,16 @@ final class Entrance: NodePart {
         if let former = node.isolation.formerSession(for: request) {
             return .success(session(for: request, former.grant, in: former.partitions, at: node))
         }
+        let isRewound = await lacks(request.seen, at: node)
         for _ in 0..<5 {
             let read = SessionRead(user: request.user, device: request.device, token: request.token)
             switch await node.readHome(read, .waits).map({ ($0.value, $0.footprint) }) {
             case .success((let grant?, var partitions)):
                 partitions[context.partition(of: request.user)] = true
                 guard life.phase == .serving else { return .failure(.draining) }
-                return .success(session(for: request, grant, in: partitions, at: node))
+                var admitted = session(for: request, grant, in: partitions, at: node)
+                admitted.isRewound = isRewound
+                return .success(admitted)
             case .success((nil, _)):
                 let command = RegisterDeviceCommand(
                     user: request.user, device: request.device, startAt: startAt(request.start), token: request.token)
@@ -82,6 +87,19 @@ final class Entrance: NodePart {
             }
         }
         return .failure(.unavailable)
+    }
+
+    /// Returns whether the cluster is known to lack a message that the device has. If the message's partition has no
+    /// leader, the session opens without the check, because the user's other conversations must keep working.
+    private func lacks(_ seen: SeenMessage?, at node: isolated Node) async -> Bool {
+        guard let seen else { return false }
+        let deadline = now + Self.patienceWithSeen
+        let outcome: CallOutcome = await withCheckedContinuation { continuation in
+            node.leaders.call(.read(seen.request), patience: .skipsLeaderless, deadline: deadline) {
+                continuation.resume(returning: $0)
+            }
+        }
+        return seen.result(outcome.answer) == .success(false)
     }
 
     private func session(
@@ -170,6 +188,8 @@ struct AdmittedSession: PendingSession {
     let session: SessionID
     /// Whether the node was cut off from the majority of the cluster when it admitted the session.
     let isLimited: Bool
+    /// Whether the cluster lacks the newest message that the device has.
+    var isRewound: Bool = false
 
     func attach(_ socket: any SessionSocket) -> any SessionEvents {
         node.onCore { $0.attach(self, socket) }

@@ -63,7 +63,7 @@ final class PushNotifier: NodeFeature {
     func tick(_ tick: UInt64) {
         if tick % 600 == 0 { activity.prune(now: now) }
         outbox.tick(tick)
-        guard hasWork else { return }
+        guard hasWork, !life.isRehearsal else { return }
         // A node writes rows on its tick, and nodes that were started together tick together. So each node begins its
         // round at a different offset from the tick.
         let turn = (100 - Self.pause.afterTick) * parts.links.rank / max(1, parts.links.count)

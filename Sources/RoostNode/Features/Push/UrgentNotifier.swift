@@ -56,7 +56,7 @@ final class UrgentNotifier: NodePart {
     func send(_ notice: UrgentNotice) {
         let id = notice.message.id
         guard underWay[id] == nil else { return underWay[id, default: Progress()].next = notice }
-        guard outbox.sender != nil, underWay.count < Self.capacity else { return }
+        guard outbox.sender != nil, !life.isRehearsal, underWay.count < Self.capacity else { return }
         underWay[id] = Progress()
         let recipients = PushRecipientsRead(among: [notice.recipient])
         let setup = PushSetupRead()

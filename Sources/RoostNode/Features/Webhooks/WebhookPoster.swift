@@ -57,7 +57,10 @@ final class WebhookPoster: NodeFeature {
                 commitMilliseconds: configuration.timing.cursorCommitMilliseconds, seed: seeds.next())
             return Assignment(feed) { [node = life.handle] events, answer in
                 let wanted = events.filter { hook.wants($0.type) }
-                node.onCore { Self.of($0).post(wanted[...], to: hook) { answer(.posted($0)) } }
+                node.onCore { node in
+                    guard !node.life.isRehearsal else { return answer(.postponed) }
+                    Self.of(node).post(wanted[...], to: hook) { answer(.posted($0)) }
+                }
             }
         }
     }

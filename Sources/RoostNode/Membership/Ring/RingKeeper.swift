@@ -67,6 +67,10 @@ final class RingKeeper: NodePart {
         if let warning = ClusterConfig.durabilityWarning(replication: replication) {
             context.logger.warning("\(warning)")
         }
+        if life.isRehearsal {
+            context.logger.warning(
+                "this restored cluster is a rehearsal: run \"roost take-over\" if it replaces the old one")
+        }
         replicationInFile = configuration.hasFile ? configuration.replication : nil
         guard let asked = replicationInFile, asked != replication else { return }
         context.logger.warning(
@@ -79,6 +83,7 @@ final class RingKeeper: NodePart {
     /// Adopts a ring from the log, a peer or the disk, if it is newer.
     func learned(_ newer: Ring) {
         guard let record, newer.version > version else { return }
+        if life.isRehearsal, newer.hasTakenOver { context.logger.notice("this cluster has taken over") }
         life.saveFacts({ $0.ring = newer })
         logChanges(from: newest, to: newer)
         let former = replication

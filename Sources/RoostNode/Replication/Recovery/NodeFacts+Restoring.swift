@@ -7,11 +7,11 @@ extension NodeFacts {
     /// - Parameters:
     ///   - former: the id of the backup's cluster.
     ///   - milliseconds: the time since 1970.
-    ///   - version: the version of the peer protocol that the restored data needs, or nil if any will do.
+    ///   - version: the version of the peer protocol that the restored data needs.
+    ///   - takesOver: whether the new cluster replaces the former one at once, instead of being a rehearsal.
     package init(
         restoring former: UUID128, at milliseconds: UInt64, to node: NodeID, of configuration: ClusterConfig,
-        speaks version: UInt16?,
-        using generator: inout some RandomNumberGenerator
+        speaks version: UInt16, takesOver: Bool, using generator: inout some RandomNumberGenerator
     ) {
         let store = StoreID(generator.next())
         // The other nodes get random database ids that never existed. So their real databases are not taken for voters,
@@ -20,20 +20,17 @@ extension NodeFacts {
             FoundingMember(
                 node: $0.id, store: $0.id == node ? store : StoreID(generator.next()), address: $0.peerAddress)
         }
-        let id = ClusterLineage.successor(
-            of: former, unique: .version4(using: &generator), milliseconds: milliseconds)
+        let id = ClusterLineage.restoring(former, unique: .version4(using: &generator), milliseconds: milliseconds)
         let record = FoundingRecord(
             clusterID: id, cluster: configuration.cluster,
             configurationHash: configuration.foundingHash, partitions: UInt16(configuration.partitions),
             replication: UInt16(configuration.replication), members: members)
         // No node with an older protocol could read the data, so the member list gets that version at once, without
         // waiting for each node to announce its own.
-        let ring: Ring? = version.map { version in
-            var ring = Ring(founding: record, configuration)
-            for place in ring.members.indices { ring.members[place].speaks = version }
-            ring.version += 1
-            return ring
-        }
+        var ring = Ring(founding: record, configuration)
+        for place in ring.members.indices { ring.members[place].speaks = version }
+        ring.version += 1
+        ring.hasTakenOver = takesOver
         self.init(store: store, epoch: 1, founded: record, ring: ring)
     }
 }

@@ -82,8 +82,8 @@ package struct UnsafeRecovery: Sendable {
         let seed = surveys.map { "\($0.node.name) \($0.store) \($0.nonce)" }.joined(separator: "\n")
         // Survivors that have chosen different histories must not form one cluster.
         let preference: String = prefersSetAside ? "\nset aside" : ""
-        clusterID = ClusterLineage.successor(
-            of: former.clusterID, unique: .version5(namespace: first.record.clusterID, name: (seed + preference).utf8))
+        clusterID = ClusterLineage.recovering(
+            former.clusterID, unique: .version5(namespace: first.record.clusterID, name: (seed + preference).utf8))
     }
 
     private static func choose(_ id: PartitionID, _ surveys: [SurvivorSurvey], prefersSetAside: Bool) -> Choice? {
