@@ -134,9 +134,11 @@ def test_a_restored_cluster_is_a_rehearsal_until_it_takes_over(tmp_path, count):
                 assert "nothing was changed" in fail(copy, "take-over", "--yes", "--revoke", str(uuid.uuid4()))[1]
                 assert statuses(1) == [403] * 3
                 copy.run("take-over", "--yes", *(f"--revoke={each[1]['id']}" for each in (keys, hooks, links)))
+                assert 200 not in statuses(1)
+                # A push has only the newest message, so it must arrive before the incoming webhook posts another.
+                until(lambda: len(arrived("in the rehearsal")) == 2)
                 until(lambda: statuses(0) == [200] * 3)
                 assert statuses(1) == [401, 404, 404]
-                until(lambda: len(arrived("in the rehearsal")) == 2)
                 assert "full" in copy.run("backup", "--to", backups)
             assert fail(live, "backup", "--to", backups)[0] == 73
 
