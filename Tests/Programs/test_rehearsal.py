@@ -146,6 +146,27 @@ def test_a_restored_cluster_is_a_rehearsal_until_it_takes_over(tmp_path, count):
             assert statuses(0) == [200] * 3
 
 
+def test_neither_of_two_restores_takes_over_while_the_other_runs(tmp_path):
+    def has_met_another_cluster(view):
+        return view["refused"] or view["problems"]
+
+    with Team(tmp_path, PORT, 2) as team:
+        team.run("backup", "--to", "backups")
+    for name in "n0", "n1":
+        shutil.rmtree(tmp_path / name)
+    for name in "n0", "n1":
+        team.run("restore", "--from", "backups", "--id", name)
+        (tmp_path / name).rename(tmp_path / f"{name}.restored")
+    for name in "n0", "n1":
+        (tmp_path / f"{name}.restored").rename(tmp_path / name)
+    with team:
+        team.start_nodes()
+        for node in team.nodes:
+            admin = f"http://127.0.0.1:{node['admin_port']}/admin"
+            until(lambda admin=admin: has_met_another_cluster(succeed("GET", admin + "/cluster", token="")))
+            assert outcome(request("POST", admin + "/take-over", {})) == "conflict"
+
+
 def test_the_links_of_many_groups_are_listed_once_each(tmp_path):
     with Team(tmp_path, PORT, 1, limits={"calls_per_second_user": 0}, partitions=2) as team:
         ann = team.user("Анна")

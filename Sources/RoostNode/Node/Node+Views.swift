@@ -19,6 +19,7 @@ extension Node {
         view.alerts = features.all.flatMap(\.alerts) + stampAlerts
         view.repelsClients = disk.isStalled && !fitness.areOthersNoBetter
         view.replicationInFile = ring.replicationInFile
+        view.successor = startup.successor
         view.isRehearsal = life.isRehearsal
         (view.unsettled, view.awaited) = mover.unsettled
         return view

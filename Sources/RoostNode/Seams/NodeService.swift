@@ -372,6 +372,8 @@ package struct NodeView: Sendable {
     package var alerts: [Alert] = []
     package var recent = Recent()
     package var refused: [RefusedPeer] = []
+    /// A running node of a cluster that was restored or recovered later than this one.
+    package var successor: NodeID?
     package var isRehearsal: Bool = false
 }
 

@@ -22,11 +22,7 @@ struct ClusterRoutes: FeaturePart {
         table.post("/admin/leave", .admin) { try await leave($0) }
         table.post("/admin/remove", .admin) { try await remove($0) }
         table.post("/admin/replication", .admin) { try await setReplication($0) }
-        table.post("/admin/take-over", .admin) { _ in
-            guard await node.clusterID() != .zero else { throw Problem.unavailable("the cluster is not founded yet") }
-            if await node.isRehearsal() { try await node.apply(TakeOverCommand()) }
-            return .object { $0.field("status", "taken_over") }
-        }
+        table.post("/admin/take-over", .admin) { _ in try await takeOver() }
         table.post("/admin/drain", .admin) { _ in
             await node.drain()
             return .object { $0.field("status", "drained") }
@@ -59,6 +55,21 @@ struct ClusterRoutes: FeaturePart {
             throw Problem.invalid("replication must be 1 to \(Ring.maxMembers)")
         }
         return try answer(await node.setReplication(copies, force: force), "set")
+    }
+
+    /// Ends a rehearsal, unless this node can see that the old cluster, or a second restore, is running.
+    private func takeOver() async throws -> Response {
+        let view = await node.view()
+        guard view.clusterID != .zero else { throw Problem.unavailable("the cluster is not founded yet") }
+        if view.isRehearsal {
+            if let other = view.successor ?? view.refused.first?.node {
+                throw Problem.conflict(
+                    "\(other) is running, but not as a part of this cluster, so the cluster is still a rehearsal. "
+                        + "Follow what roost doctor says, and try again after half a minute")
+            }
+            try await node.apply(TakeOverCommand())
+        }
+        return .object { $0.field("status", "taken_over") }
     }
 
     private func answer(_ result: Result<Void, RingRefusal>, _ status: String) throws -> Response {

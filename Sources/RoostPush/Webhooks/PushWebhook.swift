@@ -26,7 +26,9 @@ struct PushWebhook: Sendable {
     /// The same for the same subject and devices, whichever node makes the call.
     var id: String {
         let devices = users.joined().map { "\($0.target.user) \($0.target.device)\(Self.version(of: $0))\n" }
-        let hash = String(StableHash.of(subject.type + devices.sorted().joined()), radix: 16)
+        // The message's id counts too, because a restored cluster gives the seqs of lost messages to new ones.
+        let message = subject.notice.message?.id.description ?? ""
+        let hash = String(StableHash.of(subject.type + message + devices.sorted().joined()), radix: 16)
         return "push-\(subject.target.conversation)-\(subject.notice.seq)-\(hash)"
     }
 
