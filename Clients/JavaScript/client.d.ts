@@ -37,7 +37,10 @@ export interface RoostOptions {
    * A call that has not settled after 30 s counts as failed, and is repeated.
    */
   getToken?: () => Promise<string | null> | string | null
-  /** Which client of the user this is. Default: chosen once and kept in the store. */
+  /**
+   * Which client of the user this is. Default: chosen once and kept in the store. A program without a `store` is named
+   * after its file, so each run gets what was sent since the run before.
+   */
   device?: string
   /**
    * What `message` tells a new device: `now` (default): messages from now on; `all`: everything that the user may read,

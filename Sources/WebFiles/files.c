@@ -352,6 +352,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/newest-seen.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/newest-seen.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/node-websocket.js"
         };
         return (struct web_file){"Clients/JavaScript/client/node-websocket.js", bytes, sizeof bytes};
@@ -421,6 +427,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Clients/JavaScript/client/previews.js"
         };
         return (struct web_file){"Clients/JavaScript/client/previews.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/program-device.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/program-device.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

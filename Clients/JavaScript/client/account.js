@@ -7,6 +7,8 @@ import { withProfile } from './people.js'
 /**
  * @typedef {import('./wire').UserRecord} UserRecord
  * @typedef {import('./http.js').Http} Http
+ * @typedef {import('./program-device.js').ProgramDevice} ProgramDevice
+ * @typedef {import('../client').RoostOptions & { program?: ProgramDevice | null }} AccountOptions
  * @typedef {{ access_token: string, user_id: string, username?: string, totp_required?: boolean }} Login
  */
 
@@ -36,16 +38,20 @@ export class Account {
   enrolling = null
 
   /**
-   * @param {import('./write-buffer.js').WriteBuffer} buffer @param {import('../client').RoostOptions} options
+   * @param {import('./write-buffer.js').WriteBuffer} buffer @param {AccountOptions} options
    * @param {() => Promise<void>} makeRoom removes all of the user before
    * @param {Pick<import('./environment.js').Environment, 'setTimer' | 'clearTimer' | 'pause' | 'date'>} timers
    */
-  constructor(buffer, { getToken, device }, makeRoom = () => buffer.clear(), timers = environment()) {
+  constructor(buffer, { getToken, device, program = null }, makeRoom = () => buffer.clear(), timers = environment()) {
     this.#timers = timers
     this.makeRoom = makeRoom
     this.buffer = buffer
     this.#getToken = getToken
     this.#device = device
+    /** It stands in for a stored device, in a program that has neither `device` nor `store`. */
+    this.program = program
+    /** The application or the program has chosen the device, so it may have had sessions before the store began. */
+    this.isDeviceGiven = Boolean(device || program)
   }
 
   // ---------------------------------------------------------------------------------------------------- tokens
@@ -112,6 +118,7 @@ export class Account {
 
   /** Drops the token, and also the one that `getToken` has yet to return. */
   close() {
+    this.program?.release()
     this.#stopAsking()
     if (this.#getToken) this.#asking = null
     this.dropToken()
@@ -210,7 +217,8 @@ export class Account {
    * @param {import('../client').InviteOptions['onInviteRefused']} [onInviteRefused]
    */
   async enter(http, path, credentials, onInviteRefused) {
-    const device = await this.deviceId()
+    // A program's device may change while it runs, so its token names none.
+    const device = this.program ? undefined : await this.deviceId()
     this.enrolling = null
     const answer = await http.post(path, {
       ...credentials,
@@ -293,6 +301,7 @@ export class Account {
 
   /** Chosen once: the cluster's memory of what has arrived here hangs on it. */
   async deviceId() {
+    if (this.program) return this.program.id
     this.#device ??= await this.buffer.get('account', 'device')
     if (!this.#device) {
       this.#device = newId()

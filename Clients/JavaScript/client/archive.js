@@ -31,6 +31,8 @@ export class Archive {
     this.onExpiring = onExpiring
     this.buffer = buffer
     this.keep = keep
+    /** Before this time, in seconds, the device may have sent messages that neither the store nor a session has. */
+    this.completeFrom = 0
   }
 
   /** @param {MessageRecord} message @param {boolean} isSentHere it comes from the answer to a `send` */
@@ -40,6 +42,7 @@ export class Archive {
     if (seq < from && from !== Infinity && !this.#overtaken.has(conversation)) return
     // A session may repeat messages from before the store was emptied, but leaves out those that were sent from here.
     if (seq < from && seq <= await this.buffer.get('heard', `${conversation}/emptied`)) return
+    if (seq < from && message.sent_at < this.completeFrom) return
     if (!isSentHere) this.#overtaken.delete(conversation)
     else if (from === Infinity) this.#overtaken.add(conversation)
     this.#from.set(conversation, Math.min(from, seq))

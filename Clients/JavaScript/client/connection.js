@@ -73,6 +73,7 @@ export class Connection {
       case 'useSpare': return this.#use(this.#spare)
       case 'hangUp': return this.#socket?.close()
       case 'status': {
+        if (action.status === 'replaced' && this.core.account.program?.stepAside()) return this.feed({ type: 'start' })
         const retryIn = action.retryAt === undefined ? null : action.retryAt - this.environment.now()
         return this.owner.onStatus(action.status, retryIn, action.limited)
       }
@@ -106,6 +107,7 @@ export class Connection {
     checkToken(token)
     const user = await core.identity.adopt(token)
     core.tell([{ op: 'me', user }])
+    if (core.isWanted) core.account.program?.claim(user.user_id)
     const device_id = await core.account.deviceId()
     const features = `changes,signals,streams,polls,calls,buttons,state${core.isLean ? ',lean' : ''}` +
       (core.notices.isWanted ? ',notices' : '')
@@ -131,7 +133,10 @@ export class Connection {
     const token = this.#token ?? ''
     /** @type {Promise<boolean> | undefined} whether a node's reason has ended the session */
     let hasEnded
-    const socket = openSocket(Socket, node.replace(/^http/, 'ws') + this.#path, ['roost.v1', token.trim()], {
+    // A spare is dialled long after the path was made, so the newest message is added only here.
+    const { mark } = this.session.newestSeen
+    const url = node.replace(/^http/, 'ws') + this.#path + (mark ? `&seen=${mark.join()}` : '')
+    const socket = openSocket(Socket, url, ['roost.v1', token.trim()], {
       onFrame: frame => {
         this.#failures = 0
         this.isPaused = frame.code === PAUSED

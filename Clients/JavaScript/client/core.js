@@ -71,7 +71,7 @@ export class Core {
   listeners = new Set()
 
   /**
-   * @param {import('../client').RoostOptions & { nodes: string[], store: import('../client').Store }} options
+   * @param {import('./account.js').AccountOptions & { nodes: string[], store: import('../client').Store }} options
    * @param {import('./environment.js').Environment} environment @param {Owner} owner
    */
   constructor(options, environment, owner) {

@@ -36,7 +36,7 @@ export function inBackground(timer) {
  * @typedef {ReturnType<typeof environment>} Environment
  */
 export function environment() {
-  const { document } = globalThis
+  const { document, process } = /** @type {typeof globalThis & { process?: { argv?: string[] } }} */ (globalThis)
   // Older versions of its engine lack these.
   if (isReactNative) for (const name of ['TextEncoder', 'atob']) if (!(name in globalThis)) missing(name)
   return {
@@ -47,6 +47,8 @@ export function environment() {
     /** Changes when that clock is set, and on some platforms while the device sleeps. */
     drift: () => Date.now() - performance.now(),
     random: Math.random,
+    /** The path of the running program's file. It is undefined in browsers and apps, whose bundlers fake `process`. */
+    program: process?.argv?.length ? process.argv[1] ?? '' : undefined,
     setTimer,
     clearTimer,
     pause: (/** @type {number} */ delay) => new Promise(resolve => setTimeout(resolve, delay)),

@@ -20,6 +20,7 @@ import { timing } from './timing.js'
 /** Frames of the conversations' logs. */
 const isCounted = (/** @type {Frame} */ { op }) => ['message', 'changed', 'skipped', 'updated', 'reload'].includes(op)
 const isReload = (/** @type {Frame} */ { op }) => op === 'reload'
+const isFetched = (/** @type {Frame} */ { op, isAnswer }) => op === 'loaded' || (op === 'conversation' && isAnswer)
 const isRefusal = (/** @type {Frame} */ { op, error }) => op === 'answered' && Boolean(error)
 
 /**
@@ -67,11 +68,11 @@ export class Leader {
   /** @param {import('./core.js').Core} core */
   constructor(core) {
     this.#core = core
-    this.#records = new Records(core)
     this.#bookmark = new Bookmark(core.start)
     this.#watcher = new Watcher(core.state, frame => this.#connection.feed({ type: 'state', key: frame.op, frame }))
     this.#retryProfile = repeater(core, () => loadProfile(core))
     this.#session = new Session(core.nodes, timing, core.environment.random)
+    this.#records = new Records(core, this.#session.newestSeen)
     this.#connection = new Connection(this.#session, core, {
       onFrame: frame => this.#receive(frame),
       start: () => this.#start(),
@@ -89,11 +90,15 @@ export class Leader {
     const { buffer } = this.#core
     const loading = this.#dispatcher.start()
     // What is known of the store may be of somebody who has signed out since.
-    this.#records = new Records(this.#core)
+    const { newestSeen } = this.#session
+    const records = new Records(this.#core, newestSeen)
+    this.#records = records
     // This tab may have missed what an earlier leader has stored, and will write over it.
     this.#records.keepList(this.#core.state.cursor)
     this.#bookmark = new Bookmark(this.#core.start, await buffer.get('account', 'since'))
     this.#session.cluster = await buffer.get('account', 'cluster')
+    records.isDeviceOlder = !this.#session.cluster && this.#core.account.isDeviceGiven
+    newestSeen.restore(await buffer.get('account', 'seen'))
     await loading
     if (!this.#isRetired) this.#connection.feed({ type: 'start' })
     this.#records.sweep()
@@ -160,6 +165,7 @@ export class Leader {
    */
   async keep(frames) {
     if (frames.some(isRefusal)) this.#dispatcher.update()
+    for (const frame of frames.filter(isFetched)) this.#connection.feed({ type: 'loaded', frame })
     await this.#emptied
     await this.#records.keep(frames)
     if (frames.some(({ op }) => op === 'conversation' || op === 'listed')) this.#watcher.update()
@@ -240,15 +246,18 @@ export class Leader {
   }
 
   /**
-   * The cluster was restored, so known seqs may now belong to other messages.
+   * The cluster was restored or has gone back in time, so known seqs may now belong to other messages.
    * @param {Frame[]} errors
    */
   async #restored(errors) {
     const { buffer, state } = this.#core
     this.#core.tell([{ op: 'restored' }])
     this.#dispatcher.restored()
-    await removeCopies(buffer.forThisUser(), ['messages', 'heard', 'conversations', 'people'], state.user)
-    this.#records = new Records(this.#core)
+    const usersBuffer = buffer.forThisUser()
+    await removeCopies(usersBuffer, ['messages', 'heard', 'conversations', 'people'], state.user)
+    usersBuffer.put('account', 'seen', null)
+    this.#records = new Records(this.#core, this.#session.newestSeen)
+    this.#records.isDeviceOlder = true
     for (const error of errors) this.#news.push(error)
   }
 

@@ -39,6 +39,9 @@ export async function createLinkCode(core) {
  */
 export async function claimLinkCode(core, code, deviceName) {
   const { account, http } = core
+  // A link makes a device of its own, and its token is only for that one.
+  account.program?.release()
+  account.program = null
   const claim = { code, device_id: await account.deviceId(), device_name: deviceName }
   const { ticket, digits, username } = await core.http.call('POST', '/link', claim, { token: null })
   const otherLogin = async () => {

@@ -20,9 +20,10 @@ import { sayRead } from './reading.js'
  */
 
 const PAGE = 50
-/** After each welcome: so many pages of the list at most, and so many conversations that a whole list lacks. */
+/** With more pages of changes, the whole list is loaded instead. It also bounds the pages of pinned conversations. */
 const MAX_PAGES = 20
-const MAX_UNLISTED = 100
+/** After a whole list, at most so many conversations are fetched that the user is already known to have left. */
+const MAX_LEFT = 100
 
 /** Loads the list of conversations: only its changes if a node can tell them, and otherwise page by page. */
 export class Listing {
@@ -100,7 +101,7 @@ export class Listing {
    */
   async #loadPages(stored, since) {
     const { conversations, cursor: known } = this.#core.state
-    const hasLeft = (/** @type {string} */ id) => Number(conversations.get(id)?.left ?? false)
+    const hasLeft = (/** @type {string} */ id) => conversations.get(id)?.left ?? false
     const unseen = new Set(stored)
     const furtherPages = this.#furtherPages
     const isFurther = () => known === undefined && this.#furtherPages === furtherPages
@@ -111,12 +112,12 @@ export class Listing {
     for (let pages = 1; ; pages++) {
       for (const { id } of page.conversations) unseen.delete(id)
       for (const id of page.removed ?? []) if (conversations.has(id)) gone.add(id)
-      if (!page.next_cursor || (isWhole && (pages === MAX_PAGES || [...unseen].every(hasLeft)))) break
-      if (pages === MAX_PAGES) return this.#loadPages(stored)
+      if (!page.next_cursor || (isWhole && [...unseen].every(hasLeft))) break
+      if (!isWhole && pages === MAX_PAGES) return this.#loadPages(stored)
       page = await this.#loadPage(page.next_cursor, isFurther, isWhole ? undefined : since)
     }
-    const removed = isWhole ? [...unseen].sort((a, b) => hasLeft(a) - hasLeft(b)).slice(0, MAX_UNLISTED) : [...gone]
-    return { first, cursor: page.next_cursor, removed, isWhole }
+    const unlisted = [...[...unseen].filter(id => !hasLeft(id)), ...[...unseen].filter(hasLeft).slice(0, MAX_LEFT)]
+    return { first, cursor: page.next_cursor, removed: isWhole ? unlisted : [...gone], isWhole }
   }
 
   /**

@@ -17,9 +17,18 @@ const REFILLED = 50
 export class Records {
   /** @type {Map<string, number>} up to where the stored messages of each conversation were cleared */
   #clearedTo = new Map()
+  #newestSeen
+  /** @type {import('./newest-seen.js').NewestSeen['mark']} */
+  #storedMark = undefined
+  /** The device may have sent messages that the store lacks, because the store is new or was emptied by a restore. */
+  isDeviceOlder = false
 
-  /** @param {import('./core.js').Core} core whose state has it already */
-  constructor(core) {
+  /**
+   * @param {import('./core.js').Core} core whose state has it already
+   * @param {import('./newest-seen.js').NewestSeen} newestSeen is written along with the messages
+   */
+  constructor(core, newestSeen) {
+    this.#newestSeen = newestSeen
     const { buffer, state, expiry, people } = core
     this.people = people
     this.buffer = buffer.forThisUser()
@@ -60,6 +69,9 @@ export class Records {
       await this.#keepConversation(id)
     }
     if (since !== undefined) this.buffer.put('account', 'since', since)
+    const { mark } = this.#newestSeen
+    if (mark && mark !== this.#storedMark) this.buffer.put('account', 'seen', mark)
+    this.#storedMark = mark
     await this.buffer.flush()
   }
 
@@ -79,6 +91,7 @@ export class Records {
     if (!this.buffer.isCurrent()) return []
     return frames.flatMap(frame => {
       const { op, operation, answer } = frame
+      if (frame.sent_at < this.archive.completeFrom) return []
       if (op === 'message' || (op === 'changed' && isEvent(frame))) return messageIn(frame)
       return answer && operation.op === 'send' ? asMessage(operation, this.state.me, answer) : []
     })
@@ -106,6 +119,11 @@ export class Records {
     for (const { operation, error } of [...this.state.pending.values()]) {
       if (error && operation.conversation_id === id) this.discard(operation)
     }
+    if (this.#newestSeen.mark?.[0] !== id) return
+    // No node can check a message of this group any more, so the newest one of the others takes its place.
+    this.#newestSeen.mark = undefined
+    this.buffer.put('account', 'seen', null)
+    for (const each of this.state.conversations.values()) if (!each.deleted) this.#newestSeen.note(each.last_message)
   }
 
   /** @param {Frame} frame */
@@ -150,6 +168,9 @@ export class Records {
     const { archive, state: { me } } = this
     const { conversation_id: id, operation, answer } = frame
     switch (frame.op) {
+      case 'welcome':
+        if (this.isDeviceOlder) archive.completeFrom ||= frame.time ?? 0
+        return
       case 'message': return this.#add(messageIn(frame))
       case 'updated': return this.#take(id, [frame.message])
       case 'changed': return this.#addEvent(frame)

@@ -17,6 +17,7 @@ import { memoryStore } from './memory-store.js'
 import { storeName, usableNodes } from './nodes.js'
 import { keptPreview, previewLink } from './previews.js'
 import { agentTokensOf } from './programs.js'
+import { programDevice } from './program-device.js'
 import { disablePush, enablePush } from './push.js'
 import { fetchMessages, search, searchPage } from './search.js'
 import { secondFactorOf } from './second-factor.js'
@@ -41,6 +42,8 @@ export class Roost extends Live {
   #status = 'idle'
   /** @type {number | null} */
   #retryAt = null
+  /** @type {Promise<unknown> | null} in a program, this settles once the code after `connect` has begun to run */
+  #starting = null
   #pauseError = new RoostError(PAUSED, 'the user must sign on again', { status: 403, retryable: true })
 
   /** @param {import('../client').RoostOptions} [options] */
@@ -48,7 +51,9 @@ export class Roost extends Live {
     super()
     const nodes = usableNodes(options.nodes ?? [globalThis.location?.origin])
     const store = options.store ?? (globalThis.indexedDB ? indexedDBStore(storeName(nodes)) : memoryStore())
-    this.#core = new Core({ ...options, nodes, store }, world, {
+    const hasDevice = options.device || options.store || globalThis.indexedDB
+    const program = hasDevice ? null : programDevice(world.program, () => this.#isListening())
+    this.#core = new Core({ ...options, nodes, store, program }, world, {
       changed: conversation => this.#changed(conversation),
       cleared: () => {
         for (const [id, chat] of this.#chats) {
@@ -60,9 +65,13 @@ export class Roost extends Live {
       restored: () => this.#chats.forEach(chat => chat.loadOlder().catch(() => {})),
       statusChanged: (status, retryAt, reason) => this.#statusChanged(status, retryAt, reason),
       mayHaveChanged: what => queueMicrotask(() => this.emit(what)),
-      arrived: (message, conversation) => this.emit('message', message, conversation),
+      arrived: async (message, conversation) => {
+        if (this.#starting && !this.#isListening()) await this.#starting
+        await this.emit('message', message, conversation)
+      },
       noticed: (message, conversation) => this.emit('notice', message, conversation),
       pressed: async load => {
+        if (this.#starting && !this.#isListening()) await this.#starting
         const press = this.hasListeners('pressed') && await load()
         if (press) await this.emit('pressed', press)
       },
@@ -147,7 +156,17 @@ export class Roost extends Live {
 
   // -------------------------------------------------------------------------------------------------- connection
 
-  async connect() {
+  connect() {
+    const { account, environment } = this.#core
+    const connecting = this.#connect()
+    // A program may add its listeners right after this call, and must not lose what was sent since its last run.
+    if (account.program) this.#starting = connecting.catch(() => {}).then(() => environment.pause(0))
+    return connecting
+  }
+
+  #isListening() { return this.hasListeners('message') || this.hasListeners('pressed') }
+
+  async #connect() {
     this.#dropTokenIfStopped()
     await this.#core.open()
     if (['signedOut', 'replaced'].includes(this.#status)) this.#statusChanged('connecting', null)

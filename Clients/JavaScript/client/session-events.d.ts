@@ -23,6 +23,8 @@ export type SessionEvent =
   // Of the socket that was dialled last.
   | { type: 'received'; frame: Frame }
   | { type: 'closed'; code?: number }
+  /** A tab has loaded messages or a conversation by HTTP. */
+  | { type: 'loaded'; frame: Frame }
   // The answers to `dialSpare`.
   | { type: 'spareWelcomed'; frame: Frame }
   | { type: 'spareFailed' }

@@ -2,6 +2,7 @@ import { Backoff } from './backoff.js'
 import { newId } from './ids.js'
 import { Inbox } from './inbox.js'
 import { Liveness } from './liveness.js'
+import { NewestSeen } from './newest-seen.js'
 import { Outbox } from './outbox.js'
 import { Renewal } from './renewal.js'
 import { Standing } from './standing.js'
@@ -49,6 +50,8 @@ export class Session {
     this.#renewal = new Renewal(timing.renewal)
     this.#liveness = new Liveness(timing)
     this.cluster = /** @type {string | undefined} */ (undefined)
+    /** It is replaced whenever the known seqs are forgotten. */
+    this.newestSeen = new NewestSeen()
   }
 
   /** When to send `wake`. */
@@ -88,6 +91,8 @@ export class Session {
       case 'forget': return this.outbox.remove(event.id)
       case 'stored': return this.inbox.stored(event.conversation, event.seq)
       case 'storedUpdate': return this.inbox.storedUpdate(event.frame)
+      // Before the `welcome`, a newer message of a cluster that has gone back in time would hide that.
+      case 'loaded': return this.#phase === 'online' && this.newestSeen.hear(event.frame)
       case 'tell': return this.#tell(event.frame)
       case 'state': return this.#standing.set(event.key, event.frame)
       case 'hurry': return this.#hurry(now)
@@ -207,6 +212,7 @@ export class Session {
     if (this.#phase === 'online' || this.#phase === 'dialing') this.#actions.push({ do: 'hangUp' })
     this.outbox = new Outbox(this.timing.outbox)
     this.inbox = new Inbox(this.timing.inbox)
+    this.newestSeen = new NewestSeen()
     if (this.#phase === 'idle') return
     this.#disconnected(now)
     this.#end(status)
@@ -265,6 +271,7 @@ export class Session {
     if (this.#phase !== 'dialing' && this.#phase !== 'online') return
     if (this.#liveness.heard(now)) this.#actions.push({ do: 'dropSpare' })
     if (frame.n) this.outbox.deliveredAt = now
+    this.newestSeen.hear(frame)
     switch (frame.op) {
       case 'welcome': return this.#welcomed(frame, now)
       case 'pong': return this.#liveness.ponged()
@@ -304,8 +311,10 @@ export class Session {
     this.nodes.learn(welcome.nodes ?? [])
     if (welcome.node_url) this.nodes.tryLast(welcome.node_url)
     this.nodes.prefer(this.nodes.current)
-    const isRestored = this.cluster && welcome.cluster_id !== this.cluster
-    if (isRestored) this.#actions.push({ do: 'deliver', frame: { op: 'restored', errors: this.outbox.dropSeqs() } })
+    if (welcome.rewound === true || (this.cluster && welcome.cluster_id !== this.cluster)) {
+      this.newestSeen = new NewestSeen()
+      this.#actions.push({ do: 'deliver', frame: { op: 'restored', errors: this.outbox.dropSeqs() } })
+    }
     this.cluster = welcome.cluster_id
     const limited = welcome.limited === true && { limited: true }
     this.#actions.push({ do: 'status', status: 'online', ...limited }, { do: 'deliver', frame: welcome })

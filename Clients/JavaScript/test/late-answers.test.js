@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { memoryStore } from '../client/memory-store.js'
+import { NewestSeen } from '../client/newest-seen.js'
 import { Records } from '../client/records.js'
 import { Roost } from '../client/roost.js'
 import { State } from '../client/state.js'
@@ -83,7 +84,7 @@ suite('an answer that was read before a message arrived deleted', () => {
 
   test('also if another tab has loaded it, which has not heard of the message yet', async () => {
     const [state, store] = [new State(), memoryStore()]
-    const records = new Records({ state, buffer: new WriteBuffer(store) })
+    const records = new Records({ state, buffer: new WriteBuffer(store) }, new NewestSeen())
     const secret = { id: 'm1', conversation_id: 'c', seq: 1, sender_id: 'ann', content: 'secret', sent_at: 1 }
     const deleted = { ...secret, op: 'message', revision: 2, content: null, deleted: true }
     state.receive({ op: 'conversation', conversation: { id: 'c', type: 'group', last_seq: 1, members: [] } })

@@ -87,6 +87,14 @@ suite('a device that returns', () => {
     })
   }
 
+  test('follows a whole list until it has found all that it has stored', async context => {
+    const device = await scene(context)
+    const between = Array.from({ length: 30 }, (_, page) => ({ next_cursor: `page${page}` }))
+    const last = { conversations: ['a', 'b'].map(id => device.told(id, { name: `new ${id}` })) }
+    await device.visit('s2', { state: 's2', reset: true, next_cursor: 'on' }, ...between, last)
+    assert.deepEqual(titles(device), ['new a', 'new b'])
+  })
+
   test('keeps its state while a page is incomplete', async context => {
     const device = await scene(context)
     const calls = await device.visit('s3', { state: 's2', next_cursor: '~1' }, { incomplete: true }, { state: 's3' })

@@ -24,6 +24,10 @@ export class FakeCluster {
   /** False: it is being upgraded, and sends neither revisions nor `updated`. */
   offersState = true
   offersNotices = false
+  /** True: a session whose `seen` is not in the log is told `rewound`. */
+  checksSeen = false
+  /** Further fields of each `welcome`. */
+  welcome = {}
 
   constructor({ speed = 50 } = {}) {
     this.speed = speed
@@ -179,6 +183,7 @@ class FakeSocket {
     this.cluster = cluster
     this.user = url.pathname.split('/')[3]
     this.device = url.searchParams.get('device_id')
+    this.seen = url.searchParams.get('seen')
     setImmediate(() => {
       if (!cluster.isUp || this.readyState === 3) return this.closed(1006)
       const refusal = cluster.endedTokens.get(token)
@@ -190,7 +195,10 @@ class FakeSocket {
       this.readyState = 1
       cluster.sessions.add(this)
       const features = [cluster.offersState && 'state', cluster.offersNotices && 'notices'].filter(Boolean)
-      this.tell({ op: 'welcome', cluster_id: cluster.id, heartbeat: 30, window: 256, features })
+      const [id, seq, sentAt] = url.searchParams.get('seen')?.split(',') ?? []
+      const rewound = cluster.checksSeen && id && String(cluster.conversations.get(id).log[seq - 1]?.sent_at) !== sentAt
+      const more = { ...(rewound && { rewound }), ...cluster.welcome }
+      this.tell({ op: 'welcome', cluster_id: cluster.id, heartbeat: 30, window: 256, features, ...more })
       this.catchUp()
       this.tell({ op: 'caught_up' })
     })
