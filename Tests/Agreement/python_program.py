@@ -17,6 +17,7 @@ from roost_client import (
     Reload,
     Roost,
     RoostError,
+    SignalsDropped,
     Skipped,
     StatusChanged,
     Typing,
@@ -155,6 +156,8 @@ class Program:
             case StatusChanged("online"):
                 self._presence.clear()
                 await self._load()
+            case SignalsDropped():
+                await self._load()
             case Message() | Change() if event.conversation_id in self._chats:
                 await self._change_messages(self._chats[event.conversation_id], event)
             case Reload(id):
@@ -217,7 +220,7 @@ class Program:
             # The user's own profile also comes unchanged, to tell of new settings and blocks.
             case UserChanged(user) if user.user_id != self._roost.user_id:
                 subject = user.user_id
-            case StatusChanged():
+            case StatusChanged() | SignalsDropped():
                 self._last_events.clear()
                 return
             case _:

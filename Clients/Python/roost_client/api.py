@@ -13,8 +13,15 @@ from .sign_in import SignIn
 class Api:
     """Makes any call of docs/reference/client-protocol.md, also those for which this library has no method."""
 
-    def __init__(self, http: Http, sign_in: SignIn, on_seq: Callable[[str, int], None] = lambda *_: None) -> None:
+    def __init__(
+        self,
+        http: Http,
+        sign_in: SignIn,
+        on_seq: Callable[[str, int], None] = lambda *_: None,
+        on_fetched: Callable[[object], None] = lambda _: None,
+    ) -> None:
         self._on_seq = on_seq
+        self._on_fetched = on_fetched
         self._http = http
         self._sign_in = sign_in
 
@@ -49,6 +56,7 @@ class Api:
         answer = await self._call(method, path, body, query, repeatable)
         if path.startswith("/conversations"):
             self._note_seqs(answer)
+            self._on_fetched(answer)
         return answer
 
     def _note_seqs(self, answer: object) -> None:

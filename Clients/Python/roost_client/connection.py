@@ -89,6 +89,8 @@ class Connection:
         self.act()
         for task in self._tasks:
             task.cancel()
+        if self._sign_in.program:
+            self._sign_in.program.release()
         for socket in filter(None, (self._socket, self._spare)):
             await socket.ended()
 
@@ -120,6 +122,9 @@ class Connection:
                 self._socket, self._spare = self._spare, self._socket
             case HangUp() if self._socket:
                 self._socket.close()
+            case Report("replaced") if self._sign_in.program and self._sign_in.program.step_aside():
+                self.session.start()
+                self.act()
             case Report(status):
                 self._on_status(status, self._why)
 
@@ -191,11 +196,12 @@ class Connection:
 
     def _path(self) -> str:
         query = {
-            "device_id": self._sign_in.device,
+            "device_id": self._sign_in.claim_device(),
             "features": "changes,signals,streams,polls,buttons,state" + (",lean" if self.is_lean else ""),
             **({} if self.backlog is None else {"backlog": str(self.backlog)}),
             # Only matters if the cluster does not know this device, or has forgotten it.
             "start": self._bookmark.start,
+            **({"seen": seen} if (seen := self.session.newest_seen.text) else {}),
         }
         return f"/api/ws/{self._sign_in.user_id}?{urlencode(query)}"
 

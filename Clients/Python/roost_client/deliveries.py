@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from typing import TypeVar
 
 from .errors import Disconnected, RoostError
-from .events import Change, Growing, Signal
+from .events import Change, Growing, Signal, SignalsDropped
 from .records import Message
 
 log = logging.getLogger("roost_client")
@@ -47,6 +47,8 @@ class Deliveries:
         self._signals: deque[Signal] = deque(maxlen=MAX_SIGNALS)
         self._growing: dict[tuple[str, int | None], Growing] = {}
         """Those among the signals."""
+        self._has_dropped = False
+        """Signals were dropped, and the application has not been told yet."""
         self._news = asyncio.Event()
         self._end: Disconnected | None = None
 
@@ -68,11 +70,12 @@ class Deliveries:
             self._insert(delivery)
 
     def add_signal(self, signal: Signal) -> None:
-        """The oldest are dropped if nobody takes them."""
+        """The oldest are dropped if nobody takes them. `SignalsDropped` then comes in their place."""
         if isinstance(signal, Growing):
             self._drop_growing(signal.conversation_id, signal.seq)
         if len(self._signals) == MAX_SIGNALS:
             self._next_signal()
+            self._has_dropped = True
         if isinstance(signal, Growing):
             self._growing[signal.conversation_id, signal.seq] = signal
         self._signals.append(signal)
@@ -111,6 +114,9 @@ class Deliveries:
             if delivery := self._take():
                 return delivery
             await self._wait()
+        if self._has_dropped:
+            self._has_dropped = False
+            return SignalsDropped()
         return self._next_signal()
 
     async def patiently(self, call: Callable[[], Awaitable[Answer]]) -> Answer | None:

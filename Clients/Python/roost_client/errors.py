@@ -70,7 +70,7 @@ class Replaced(Disconnected):
     """Another program has connected as the same device."""
 
     def __init__(self) -> None:
-        super().__init__("replaced", "another program has connected as this device")
+        super().__init__("replaced", "another program has connected as this device: give each its own store or device")
 
 
 class Closed(Disconnected):

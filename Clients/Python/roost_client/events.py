@@ -180,6 +180,11 @@ class StatusChanged:
     status: Status
 
 
+@dataclass(frozen=True)
+class SignalsDropped:
+    """More than 1,024 signals were waiting, so the oldest were dropped. Load again what you derive from them."""
+
+
 Signal: TypeAlias = (
     Skipped
     | Reload
@@ -191,6 +196,7 @@ Signal: TypeAlias = (
     | Presence
     | Growing
     | StatusChanged
+    | SignalsDropped
 )
 """Told once, and only while connected."""
 

@@ -37,6 +37,7 @@ from .history import PAGE, History
 from .http_calls import Http, new_client
 from .ids import answer_id, new_id
 from .invites import Invites
+from .newest_seen import NewestSeen
 from .nodes import Nodes
 from .operations import Operations
 from .outbox import Outbox, is_slow_mode, without_seqs
@@ -55,6 +56,8 @@ from .threads import Threads
 log = logging.getLogger("roost_client")
 
 UNANSWERABLE = {"id_reused", "not_member", "not_allowed", "rejected", "unknown_conversation"}
+UNHEARD_KEPT = 30 * 86_400
+"""The seconds for which a message waits for a program that has no store, and connects without asking for messages."""
 
 
 def _uptime() -> float:
@@ -89,11 +92,10 @@ async def connect(
     - `enroll`: a function that confirms an `Enrollment`, if the team requires a second factor and the account has none.
     - `get_token`: instead of a password, a function that returns an access token, or None if there is no valid one.
       A call that takes more than 30 s is cancelled, and repeated.
-    - `store`: a file that remembers what was handled and what is still to be sent. Without it, a program that was
-      restarted only gets what arrives from then on. It belongs to one user, and is emptied when a node says that their
-      account is disabled or deleted, or that the device was removed.
-    - `device`: which client of the user this is. By default it is chosen once and kept in the store. If you name
-      it, a program without a store gets what arrived while it was away, too.
+    - `store`: a file that remembers what was handled and what is still to be sent. It belongs to one user, and is
+      emptied when a node says that their account is disabled or deleted, or that the device was removed.
+    - `device`: which client of the user this is. By default it is chosen once and kept in the store. A program without
+      a store is named after its file. Either way, each run gets what was sent since the run before.
     - `start`: whether a new device gets what is sent from `now` on, or `all` that the user can read.
     - `lean`: in lists and events, a named group has only the user among its `members`, and `Receipts` of a group come
       only while it has the `focus`, or its last message is the user's.
@@ -115,6 +117,7 @@ async def connect(
             try:
                 yield roost
             finally:
+                roost._give_up_unheard()
                 await roost._connection.close()
 
 
@@ -133,7 +136,7 @@ class Roost:
         backlog: int | None = None,
     ) -> None:
         session = Session(nodes, random.random)
-        self.api = Api(http, sign_in, lambda conversation, seq: session.inbox.note(conversation, seq))
+        self.api = Api(http, sign_in, lambda conversation, seq: session.inbox.note(conversation, seq), self._fetched)
         self.account = Account(self.api, sign_in)
         self.files = Files(self.api, http)
         self.history = History(self.api)
@@ -165,6 +168,7 @@ class Roost:
         self._operations = Operations(store, self._connection)
         self._streams = Streams(self._connection, lambda message, fields: self._change(message, "edit", **fields))
         session.cluster = store.get("cluster")
+        session.newest_seen = NewestSeen(store.get("seen") or "")
         for conversation, seq in store.handled:
             session.stored(conversation, seq)
         sign_in.on_end = self._account_ended
@@ -208,6 +212,7 @@ class Roost:
         message again. Run several such loops at once to handle several conversations at the same time: each
         conversation keeps its order. A streamed message comes when it has ended, with its whole text.
         """
+        self._listen()
         while True:
             delivery = await self._deliveries.take()
             with self._deliveries.handling(delivery):
@@ -223,6 +228,7 @@ class Roost:
         Messages and changes are handled as in `messages`. A message may come again with other content: keep the newer
         one. All other events are told once, and only while there is a connection.
         """
+        self._listen()
         while True:
             event = await self._deliveries.take_any()
             if isinstance(event, Delivery):
@@ -240,6 +246,18 @@ class Roost:
                     yield ConversationChanged(conversation.of_client(self.stream))
             elif not isinstance(event, UserChanged) or await self._is_no_repetition(event):
                 yield event
+
+    def _listen(self) -> None:
+        if self._sign_in.program:
+            self._sign_in.program.is_listening = True
+
+    def _give_up_unheard(self) -> None:
+        """A program that only sends acknowledges old messages, or its device would hold back retention for ever."""
+        if self._sign_in.program and not self._sign_in.program.is_listening:
+            for event in self._deliveries.unhandled:
+                if event.sent_at < self.now() - UNHEARD_KEPT:
+                    self._connection.session.stored(event.conversation_id, event.seq)
+            self._connection.act()
 
     async def _is_no_repetition(self, event: UserChanged) -> bool:
         """The user's own profile also comes after changes that it does not show, so a node is asked about those."""
@@ -374,9 +392,9 @@ class Roost:
                 self._operations.send_unawaited(id, conversation_id, fields)
             raise
         fields = repaired(fields)
-        cluster = self._connection.session.cluster
+        restores = self._connection.session.restores
         accepted = await self._operations.perform("send", id, conversation_id, fields)
-        if cluster not in (None, self._connection.session.cluster):
+        if restores != self._connection.session.restores:
             fields = without_seqs(fields | {"id": id})
         if "ttl" in extras:
             fields["expires_at"] = accepted["sent_at"] + extras["ttl"]
@@ -515,6 +533,10 @@ class Roost:
     def _received(self, frame: Frame, again: bool) -> None:
         self._clock.received(frame, _uptime())
         self._bookmark.received(frame)
+        if frame["op"] == "restored":
+            # This comes first. If the process ends in between, the stored `seen` leads to the same news again.
+            self._store.forget_handled()
+        self._keep_newest_seen()
         self._copies.received(frame)
         if growing := self._growing.received(frame):
             self._deliveries.add_signal(growing)
@@ -541,7 +563,7 @@ class Roost:
                 self._keep_bookmark()
             case "restored":
                 self._operations.restored()
-                self._store.forget_handled()
+                self._store.save()
                 self._deliveries.forget()
                 self._marks.seen.clear()
                 self._news.restored()
@@ -557,10 +579,18 @@ class Roost:
                 if signal and self._news.is_news(signal, self.user_id):
                     self._deliveries.add_signal(signal)
 
+    def _fetched(self, response: object) -> None:
+        self._connection.session.fetched(response)
+        self._keep_newest_seen()
+
+    def _keep_newest_seen(self) -> None:
+        self._store.set_later("seen", self._connection.session.newest_seen.text)
+
     def _handled(self, event: Message | Change) -> None:
         self._store.handle(event.conversation_id, event.seq)
         self._bookmark.saw(event.sent_at)
         self._keep_bookmark()
+        self._store.save()
         self._connection.session.stored(event.conversation_id, event.seq)
         self._connection.act()
 
@@ -573,6 +603,7 @@ class Roost:
     def _account_ended(self, why: SignedOut) -> None:
         self._connection.sign_out(why)
         self._connection.session.outbox = Outbox()
+        self._connection.session.newest_seen = NewestSeen()
         self._copies.forget_all()
         self._growing = GrowingTexts()
         self._store.forget_all()

@@ -24,6 +24,7 @@ from .frames import MAX_FRAME, Frame, check_size, repaired
 from .ids import new_id
 from .inbox import Inbox
 from .liveness import WELCOME_WITHIN, Liveness
+from .newest_seen import NewestSeen
 from .nodes import Nodes
 from .outbox import Outbox, is_slow_mode
 from .renewal import Renewal
@@ -50,6 +51,9 @@ class Session:
         self.renewal = Renewal()
         self.cluster: str | None = None
         """The `cluster_id` that all known seqs belong to."""
+        self.newest_seen = NewestSeen()
+        self.restores = 0
+        """Counts how often the cluster was restored or has gone back in time. Seqs hold while this stays the same."""
         self.is_limited = False
         """The node of the open session reaches no majority of its cluster."""
         self._backoff = Backoff(random)
@@ -230,6 +234,11 @@ class Session:
         """Everything that was delivered in the conversation up to `seq` is safe."""
         self.inbox.stored(conversation, seq)
 
+    def fetched(self, response: object) -> None:
+        """Takes an HTTP response. Before a `welcome`, its messages could hide that the cluster went back in time."""
+        if self._phase == "online":
+            self.newest_seen.note(response)
+
     def tell(self, frame: Frame) -> None:
         """To be written now or never. A frame that would end the session is refused here, as a node would."""
         if self._phase != "online":
@@ -255,6 +264,7 @@ class Session:
             self._actions.append(DropSpare())
         if "n" in frame:
             self.outbox.delivered_at = now
+        self.newest_seen.note(frame)
         match frame.get("op"):
             case "welcome":
                 self._welcomed(frame, now)
@@ -303,7 +313,7 @@ class Session:
         self.nodes.try_last(welcome.get("node_url", ""))
         self.nodes.prefer(self.nodes.current)
         self.is_limited = welcome.get("limited") is True
-        if self.cluster and welcome.get("cluster_id") != self.cluster:
+        if welcome.get("rewound") is True or (self.cluster and welcome.get("cluster_id") != self.cluster):
             self._restored()
         self.cluster = welcome.get("cluster_id")
         self.inbox.window = welcome.get("window", self.inbox.window)
@@ -313,7 +323,9 @@ class Session:
             self.tell(frame)
 
     def _restored(self) -> None:
-        """The cluster was restored, so known seqs may now belong to other messages."""
+        """The cluster was restored or has gone back in time, so known seqs may now belong to other messages."""
+        self.restores += 1
+        self.newest_seen = NewestSeen()
         self.inbox = Inbox()
         self._actions.append(Deliver({"op": "restored"}))
         for id in self.outbox.changes:

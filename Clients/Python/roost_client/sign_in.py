@@ -12,6 +12,7 @@ from .errors import AccountEnd, RoostError, SignedOut, Unreachable
 from .frames import Frame
 from .http_calls import Http
 from .ids import new_id
+from .program_device import ProgramDevice
 from .second_factor import SecondStep
 from .store import Store
 
@@ -33,7 +34,7 @@ class Grant:
 class Source(Protocol):
     """Where tokens come from."""
 
-    async def grant(self, http: Http, device: str, refused: str | None) -> Grant:
+    async def grant(self, http: Http, device: str | None, refused: str | None) -> Grant:
         """Raises `SignedOut` if there is no other token than the refused one.
 
         That error has a `reason` only if the access that has ended is that of the store's user.
@@ -87,7 +88,7 @@ class Password:
         if store.get("user") is None and not store.outbox:
             store.set("writer", username.lower())
 
-    async def grant(self, http: Http, device: str, refused: str | None) -> Grant:
+    async def grant(self, http: Http, device: str | None, refused: str | None) -> Grant:
         token, user_id = self._store.get("token"), self._store.get("user")
         if user_id is None and self._store.get("writer") not in (None, self._account["username"].lower()):
             raise SignedOut(ANOTHER_USERS)
@@ -111,8 +112,8 @@ class Password:
         self._store.set("token", token)
         return Grant(token, user_id)
 
-    async def _login(self, http: Http, device: str, old_token: str | None) -> Frame:
-        login = {**self._account, "device_id": device}
+    async def _login(self, http: Http, device: str | None, old_token: str | None) -> Frame:
+        login = {**self._account, "device_id": device} if device else {**self._account}
         try:
             answer: Frame = await http.call("POST", "/login", login)
         except RoostError as error:
@@ -143,7 +144,7 @@ class Function:
         self._get_token = get_token
         self._store = store
 
-    async def grant(self, http: Http, device: str, refused: str | None) -> Grant:
+    async def grant(self, http: Http, device: str | None, refused: str | None) -> Grant:
         try:
             async with asyncio.timeout(GET_TOKEN_WITHIN):
                 token = await self._get_token()
@@ -180,9 +181,14 @@ class SignIn:
         """It is called when a node has said that the latest token was revoked. There may be another one."""
         self.user_id = ""
         """Empty before there was a token."""
-        self.device = device or store.get("device") or new_id()
-        """The cluster remembers by it what has arrived here."""
-        store.set("device", self.device)
+        self.program = None if device or store.is_file else ProgramDevice()
+        """It stands in for a stored device. It may change while the program runs, so tokens then name no device."""
+        self._device = device or store.get("device") or new_id()
+        store.set("device", self._device)
+
+    def claim_device(self) -> str:
+        """The device for the next session. The cluster remembers by it what has arrived here."""
+        return self.program.claim(self.user_id) if self.program else self._device
 
     async def token(self, refused: str | None = None, reason: AccountEnd | None = None) -> str:
         """Another one than the `refused`. Raises `SignedOut` if there is none.
@@ -200,7 +206,7 @@ class SignIn:
 
     async def _ask(self, refused: str | None, reason: AccountEnd | None) -> None:
         try:
-            grant = await self._source.grant(self._http, self.device, refused)
+            grant = await self._source.grant(self._http, None if self.program else self._device, refused)
         except SignedOut as error:
             if error.reason:
                 self._follow(error.reason)

@@ -34,6 +34,7 @@ class Store:
 
     def __init__(self, path: str | Path | None) -> None:
         """Without a path, everything is forgotten when the process ends."""
+        self.is_file = path is not None
         if path is not None:
             # It contains a token, which is nobody else's business.
             os.close(os.open(path, os.O_CREAT | os.O_RDWR, 0o600))
@@ -51,6 +52,8 @@ class Store:
         self._facts: dict[str, str] = dict(self._database.execute("SELECT name, value FROM facts"))
         self._owed: dict[str, tuple[str, tuple[str, ...]]] = {}
         """Writes that have not succeeded yet, by what they write: one for each fact and operation at most."""
+        self._unsaved: dict[str, str] = {}
+        """Facts that are written together with the next one."""
         self._first: dict[str, int] = {}
         """From which `seq` on this store has seen each conversation: 0 if an earlier run has begun it."""
         self.erase()
@@ -62,6 +65,7 @@ class Store:
     def forget_all(self) -> None:
         """Empties the file and lets go of it. Whatever is still written afterwards stays in memory."""
         self._owed.clear()
+        self._unsaved.clear()
         for table in ("facts", "outbox", "handled", "awaited"):
             self._write(table, f"DELETE FROM {table}")
         self.close()
@@ -74,6 +78,7 @@ class Store:
 
     def erase(self) -> None:
         """Empties SQLite's log, which still has the texts of removed operations. This waits for the disk."""
+        self.save()
         self._write("log", "PRAGMA wal_checkpoint(TRUNCATE)")
 
     def _write(self, what: str, statement: str, *values: str) -> None:
@@ -96,8 +101,22 @@ class Store:
 
     def set(self, name: str, value: str) -> None:
         if self._facts.get(name) != value:
+            self.set_later(name, value)
+            self.save()
+
+    def set_later(self, name: str, value: str) -> None:
+        """The fact is written with the next `set`, `save` or `erase`, so it may change often."""
+        if self._facts.get(name) != value:
             self._facts[name] = value
-            self._write(f"fact {name}", "REPLACE INTO facts VALUES (?, ?)", name, value)
+            self._unsaved[name] = value
+
+    def save(self) -> None:
+        """Writes the facts of `set_later` in one statement."""
+        if self._unsaved:
+            statement = "REPLACE INTO facts VALUES " + ", ".join(["(?, ?)"] * len(self._unsaved))
+            values = [part for fact in self._unsaved.items() for part in fact]
+            self._write(f"facts {sorted(self._unsaved)}", statement, *values)
+            self._unsaved.clear()
 
     # What is to be sent
 

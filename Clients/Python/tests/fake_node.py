@@ -21,6 +21,7 @@ class FakeSession:
     start: str
     socket: web.WebSocketResponse
     frames: asyncio.Queue[dict[str, Any]]
+    query: dict[str, str]
 
     async def say(self, op: str, **fields: Any) -> None:
         await self.socket.send_json({"op": op, **fields})
@@ -72,7 +73,8 @@ class FakeNode:
             return web.json_response(self.answers[request.path])
         if not request.path.startswith("/api/ws/"):
             raise web.HTTPNotFound
-        session = FakeSession(request.query["start"], web.WebSocketResponse(protocols=["roost.v1"]), asyncio.Queue())
+        socket = web.WebSocketResponse(protocols=["roost.v1"])
+        session = FakeSession(request.query["start"], socket, asyncio.Queue(), dict(request.query))
         await session.socket.prepare(request)
         self._sessions.put_nowait(session)
         async for message in session.socket:

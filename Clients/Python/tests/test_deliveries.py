@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
-from roost_client import Change, Closed, Message
-from roost_client.deliveries import Deliveries, Delivery
+from roost_client import Change, Closed, Message, Reload, SignalsDropped
+from roost_client.deliveries import MAX_SIGNALS, Deliveries, Delivery
 
 
 def message(conversation: str, seq: int, text: str = "") -> Message:
@@ -97,5 +97,18 @@ def test_loops_end_with_the_reason() -> None:
         harness.deliveries.end(Closed())
         with pytest.raises(Closed):
             await loop
+
+    run(test())
+
+
+@pytest.mark.parametrize("extra", [0, 1, 500])
+def test_a_loop_that_has_missed_signals_is_told_once_before_the_rest(extra: int) -> None:
+    async def test() -> None:
+        deliveries = Harness().deliveries
+        signals = [Reload(str(number)) for number in range(MAX_SIGNALS + extra)]
+        for signal in signals:
+            deliveries.add_signal(signal)
+        expected = [*([SignalsDropped()] if extra else []), *signals[extra:]]
+        assert [await deliveries.take_any() for _ in expected] == expected
 
     run(test())
