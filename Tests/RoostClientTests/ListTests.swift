@@ -1,3 +1,4 @@
+import Foundation
 import RoostModel
 import Testing
 
@@ -41,6 +42,29 @@ import Testing
         let stored: ChatStore.Contents = try await refreshed(by: #"{"conversations":[],\#(fields)}"#)
         #expect(stored.account.list?.state == state)
         #expect(stored.conversations.map(\.hasLeft) == [hasLeft])
+    }
+
+    @Test func aWholeListBringsEveryStoredConversationUpToDate() async throws {
+        let left: [ConversationID] = (1...120).map { ConversationID(UUID128(high: 8, low: $0)) }
+        // The one stored conversation that is still listed comes on the thirtieth page.
+        let route: @Sendable (String) -> String? = { [id] uri in
+            guard uri.contains("?") else { return #"{"id":"\#(uri.suffix(36))","left":true}"# }
+            let number: Int = uri.split(separator: "=").last.flatMap { uri.contains("cursor") ? Int($0) : 1 } ?? 0
+            if number == 0 { return #"{"conversations":[]}"# }
+            let rows: String = number == 30 ? #"{"id":"\#(id)","type":"group","name":"new"}"# : ""
+            let next: String = number == 30 ? "null" : #""\#(number + 1)""#
+            return #"{"conversations":[\#(rows)],"next_cursor":\#(next)}"#
+        }
+        let server: TestServer = try await TestServer(answering: "{}", route: route)
+        let messenger: Messenger = try await Messenger(servers: [server.url], store: nil)
+        messenger.reset(for: UserID(.zero))
+        messenger.tokens.current = AccessToken(token: "t.o.k", userID: UserID(.zero), expiresIn: 60)
+        messenger.change { for each in left + [id] { $0.receive(ConversationRecord(id: each, type: "group")) } }
+
+        try await messenger.refreshList()
+        #expect(messenger.state.conversations.values.filter { !$0.hasLeft }.map(\.name) == ["new"])
+        await messenger.client.shutdown()
+        await server.close()
     }
 
     @Test func anIncompleteListDoesNotMoveTheState() async throws {

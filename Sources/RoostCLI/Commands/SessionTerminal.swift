@@ -154,7 +154,7 @@ struct SessionTerminal {
             case .left(let conversation):
                 guard showsMessages else { continue }
                 Console.note("you are no longer in \(names[conversation] ?? conversation.description)")
-            case .connecting, .signal: break
+            case .connecting, .signal, .noticesDropped: break
             }
         }
         // The session has ended, so stop waiting for it to connect.

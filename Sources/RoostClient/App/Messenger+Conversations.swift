@@ -81,7 +81,7 @@ extension Messenger {
     /// meanwhile, or if the task was cancelled.
     func call<Value>(_ body: (RoostClient, String) async throws(RoostError) -> Value) async throws(RoostError) -> Value
     {
-        let before = (account.user, account.cluster)
+        let before = (account.user, restores)
         let value: Value
         let used = try await token()
         do { value = try await body(client, used) } catch {
@@ -90,7 +90,7 @@ extension Messenger {
             guard before.0 == account.user, error.code == .unauthorized, tokens.getToken != nil else { throw error }
             value = try await body(client, nextToken().token)
         }
-        guard before.0 == account.user, before.1 == nil || before.1 == account.cluster, !Task.isCancelled else {
+        guard before.0 == account.user, before.1 == restores, !Task.isCancelled else {
             throw RoostError(.closed, "the call was cancelled, the user has signed out, or the cluster was restored")
         }
         return value

@@ -31,10 +31,11 @@ extension Messenger {
         var removed: [ConversationID] = []
     }
 
-    /// A refresh loads at most `maxPages` pages, and fetches at most `maxUnlisted` known conversations that the whole
-    /// list lacks.
+    /// The most pages of changes that a refresh loads before it loads the whole list instead. It also bounds the pages
+    /// of pinned conversations.
     private static let maxPages: Int = 20
-    private static let maxUnlisted: Int = 100
+    /// After a whole list, at most so many conversations are fetched that the user is already known to have left.
+    private static let maxLeft: Int = 100
 
     public func loadMoreConversations() async throws(RoostError) {
         if hasMoreConversations { _ = try await loadPage(link.cursor, isFurther: true) }
@@ -102,17 +103,17 @@ extension Messenger {
         let isWhole = !page.hasOnlyChanges(since: since)
         func hasLeft(_ id: ConversationID) -> Bool { state.conversations[id]?.hasLeft == true }
         listed.state = page.state
-        for pages in 1...Self.maxPages {
+        for pages in 1... {
             unseen.subtract(page.conversations.map(\.id))
             listed.removed += (page.removed ?? []).filter { state.conversations[$0] != nil }
-            if page.cursor == nil || isWhole && (pages == Self.maxPages || unseen.allSatisfy(hasLeft)) { break }
-            if pages == Self.maxPages { return try await loadPages(since: nil) }
+            if page.cursor == nil || isWhole && unseen.allSatisfy(hasLeft) { break }
+            if !isWhole, pages == Self.maxPages { return try await loadPages(since: nil) }
             page = try await loadPage(page.cursor, since: isWhole ? nil : since, isFurther: isFirst)
         }
         listed.cursor = isWhole ? page.cursor : link.cursor
         guard isWhole else { return listed }
         let missing = unseen.filter { state.conversations[$0]?.isDeleted != true }.sorted()
-        listed.removed = Array((missing.filter { !hasLeft($0) } + missing.filter(hasLeft)).prefix(Self.maxUnlisted))
+        listed.removed = missing.filter { !hasLeft($0) } + missing.filter(hasLeft).prefix(Self.maxLeft)
         return listed
     }
 

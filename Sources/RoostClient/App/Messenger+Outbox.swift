@@ -144,14 +144,14 @@ extension Messenger {
                 let isUnsent = messenger.link.released.remove(operation.id) != nil
                 let madeAt = messenger.state.pendingRecord(operation.id)?.madeAt
                 let chosenAt = madeAt.flatMap { Int64(exactly: ($0 * 1e6).rounded()) }
-                let cluster = messenger.account.cluster
+                let restores = messenger.restores
                 do throws(RoostError) {
                     let isReplyOrPoll = operation.isSend && (operation.thread != nil || operation.poll != nil)
                     if isReplyOrPoll, messenger.state.conversations[operation.conversation]?.threadUnread == nil {
                         try await session.requireThreads()
                     }
                     _ = await session.submitRaw(
-                        try Self.frame(of: operation), isUnsent: isUnsent, chosenAt: chosenAt, cluster: cluster)
+                        try Self.frame(of: operation), isUnsent: isUnsent, chosenAt: chosenAt, restores: restores)
                 } catch {
                     messenger.change { $0.refused(operation.id, error) }
                     messenger.link.submitted.remove(operation.id)

@@ -178,6 +178,8 @@ extension Messenger {
             options.sendTimeout = 100 * 365 * 86_400_000
             options.maxInFlight = 64
             options.knownCluster = account.cluster
+            options.newestSeen = account.newestSeen
+            options.restores = restores
             options.hasJournal = true
             options.isLean = isLean
             options.backlog = backlog
@@ -261,15 +263,22 @@ extension Messenger {
             if abs(offset - account.clockOffset) > 1 { account.clockOffset = offset }
         }
         account.cluster = batch.cluster ?? account.cluster
-        if before.cluster != nil, before.cluster != account.cluster {
+        let isRestored: Bool = batch.restores != restores
+        restores = batch.restores
+        if isRestored {
+            account.newestSeen = nil
             account.list = nil
             account.emptiedAt = nil
             for list in threadLists { list.empty() }
         }
+        account.newestSeen.advance(to: batch.newestSeen)
         account.nodes = batch.nodes ?? account.nodes
         var refusal: RoostError?
         change { [account] state in
-            if before.cluster != nil, before.cluster != account.cluster { state.restored() }
+            if isRestored {
+                state.restored()
+                state.restoredAt = Double(batch.restoredAt ?? 0) / 1e6
+            }
             for item in batch.items {
                 if case .notice(let notice) = item { notices.append(notice) }
                 refusal = state.take(item) ?? refusal

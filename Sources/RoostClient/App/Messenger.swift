@@ -52,6 +52,8 @@ public final class Messenger {
     @ObservationIgnored var state: ChatState
     /// Nothing is shown until `getToken` has returned a token, because the stored user had signed out of the app.
     @ObservationIgnored var isHidden: Bool
+    /// Counts how often the cluster was restored or has gone back in time. Seqs hold while this stays the same.
+    @ObservationIgnored var restores: Int = 0
     @ObservationIgnored var link = Link()
     @ObservationIgnored var saver = Saver()
     @ObservationIgnored var chats: [ConversationID: LiveChat] = [:]
@@ -129,6 +131,7 @@ public final class Messenger {
         state.now = time
         let value = body(&state)
         dispatch()
+        keepNewestFetched()
         let effects = state.effects
         state.effects = .init()
         for loader in effects.toReload.flatMap({ chats[$0]?.loaders ?? [] }) { loader.isStale = true }
@@ -136,6 +139,19 @@ public final class Messenger {
         show(effects.changed)
         if link.session != nil { follow(effects) }
         return value
+    }
+
+    /// Stores the newest fetched message along with its copy, and tells the session of it. That happens only while
+    /// online, because before a `welcome` a newer message would hide that the cluster has gone back in time.
+    private func keepNewestFetched() {
+        guard status == .online, let fetched = state.effects.newestFetched,
+            fetched.sentAt > account.newestSeen?.sentAt ?? 0
+        else { return }
+        account.newestSeen = fetched
+        state.effects.writes.append(.account(account))
+        start(.fetched, replacing: true) { [restores] messenger in
+            await messenger.link.session?.feed(.fetched(fetched, restores: restores))
+        }
     }
 
     private func show(_ changed: Set<ConversationID>) {
@@ -196,6 +212,7 @@ public final class Messenger {
 
     enum Job: Hashable {
         case save, session, send, withdraw, upload, progress, refresh, people, blocks, notify, expiry, watch, threads
+        case fetched
         case fetch(ConversationID), load(ConversationID, root: UInt64?), typing(ConversationID), refill(ConversationID)
 
         /// Whether the job works without a connection. All other jobs are cancelled when the session ends.

@@ -33,6 +33,8 @@ package struct ConnectionMachine: Sendable {
         case cleared(ConversationID, UInt64)
         /// A node's history does not have these messages for the user any more.
         case missing([UInt64], in: ConversationID)
+        /// The consumer has loaded this message by HTTP, after it had followed so many `restores`.
+        case fetched(NewestSeen, restores: Int)
         case send(OutgoingSend)
         /// Whom to watch from now on; replaces the former list.
         case watch([UserID])
@@ -111,12 +113,21 @@ package struct ConnectionMachine: Sendable {
     private var renewalID: MessageID?
     private(set) var clock = ClusterClock()
     private var bookmark: Bookmark
+    /// It moves only during a session. Before the `welcome`, a newer message of a cluster that has gone back in time
+    /// would hide that.
+    private(set) var newestSeen: NewestSeen?
+    /// Counts how often the cluster was restored or has gone back in time. Seqs hold while this stays the same.
+    private(set) var restores: Int
+    /// The cluster's time when this session has last noticed that, in microseconds.
+    private(set) var restoredAt: Int64?
 
     package init(
         options: SessionOptions, hasToken: Bool, start: SessionStart = .all,
         random: any RandomNumberGenerator & Sendable
     ) {
         bookmark = Bookmark(start)
+        newestSeen = options.newestSeen
+        restores = options.restores
         self.options = options
         var random = random
         self.hasToken = hasToken
@@ -168,6 +179,8 @@ package struct ConnectionMachine: Sendable {
         case .renewalFailed: renewal.failed(now: now)
         case .cleared(let conversation, let seq): inbox.clear(conversation, to: seq)
         case .missing(let seqs, let conversation): inbox.hide(seqs, in: conversation)
+        case .fetched(let message, let followed):
+            if isOpen, followed == restores { newestSeen.advance(to: message) }
         case .connected:
             guard phase == .dialing else { return }
             phase = .open(since: now, welcomed: false)
@@ -366,11 +379,14 @@ package struct ConnectionMachine: Sendable {
             phase = .open(since: since, welcomed: true)
             liveness.welcomed(heartbeat: UInt64(max(1, min(welcome.heartbeat, 3_600))) * 1_000)
             isLimited = welcome.isLimited
-            if let known = inbox.clusterID, known != welcome.clusterID {
+            if welcome.rewound || (inbox.clusterID != nil && inbox.clusterID != welcome.clusterID) {
+                restores += 1
+                restoredAt = welcome.time
+                newestSeen = nil
                 outbox.restored(into: &actions)
                 answers.haltAll(.restored, into: &actions)
                 marks = ReadMarks(options)
-                self.known = KnownSeqs(capacity: options.maxConversations)
+                known = KnownSeqs(capacity: options.maxConversations)
             }
             inbox.connected(welcome)
             outbox.connected(maxFrame: welcome.maxFrame, into: &actions)
@@ -389,6 +405,8 @@ package struct ConnectionMachine: Sendable {
             actions.append(.notify(.caughtUp(incomplete: incomplete)))
         case .message(let n, let message):
             guard welcomed else { return hangUp(1002, "a message before the welcome", now: now, into: &actions) }
+            newestSeen.advance(
+                to: NewestSeen(conversation: message.conversation, seq: message.seq, sentAt: message.sentAt))
             switch options.hasJournal ? inbox.journaled(n, sentAt: message.sentAt) : inbox.received(n, message) {
             case .new: actions.append(.wakeConsumer)
             case .duplicate: inbox.acknowledge(now: now, into: &actions)
@@ -409,6 +427,8 @@ package struct ConnectionMachine: Sendable {
             }
             clock.passed(accepted.sentAt, now: now)
             bookmark.saw(accepted.sentAt)
+            newestSeen.advance(
+                to: NewestSeen(conversation: accepted.conversation, seq: accepted.seq, sentAt: accepted.sentAt))
             outbox.pump(now: now, into: &actions)
         case .error(let error):
             if error.id == nil, let conversation = error.conversation, let seq = error.seq {

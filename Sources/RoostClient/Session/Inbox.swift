@@ -83,7 +83,7 @@ struct Inbox: Sendable {
     mutating func connected(_ welcome: WelcomeFrame) {
         window = max(1, min(welcome.window, 65_536))
         defer { answers.me = welcome.user }
-        guard welcome.clusterID != clusterID else { return }
+        guard welcome.rewound || welcome.clusterID != clusterID else { return }
         // After a restore, known seqs may belong to other messages.
         clusterID = welcome.clusterID
         progress.removeAll()

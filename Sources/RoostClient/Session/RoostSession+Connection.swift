@@ -22,8 +22,9 @@ extension RoostSession {
         // The feature `state` makes nodes send a new copy of whatever changes. Only a consumer that stores messages and
         // conversations, and so reads the `journal`, has a use for those copies.
         let features = "changes,signals,streams,polls,buttons" + (journal == nil ? "" : ",state")
+        let seen: String = machine.newestSeen.map { "&seen=\($0.query)" } ?? ""
         let query =
-            "device_id=\(device)&start=\(machine.start.query)&features=\(features)"
+            "device_id=\(device)&start=\(machine.start.query)\(seen)&features=\(features)"
             + (machine.options.isLean ? ",lean" : "") + (machine.options.backlog.map { "&backlog=\($0)" } ?? "")
         let target = "/api/ws/\(token.userID)?\(query)"
         // A cluster may allow 2 MiB of content. A message that did not fit into `maxMessage` would end every session.
@@ -72,12 +73,12 @@ extension RoostSession {
         machine.receive(.heard, now: time, into: &actions)
         for frame in frames {
             frameObserver?(frame)
-            let cluster = machine.inbox.clusterID
+            let restores = machine.restores
             let events = ConnectionMachine.Event.all(in: frame)
             if case .received(.welcome(let welcome))? = events.last { learn(welcome.nodes, own: welcome.nodeURL) }
             for event in events { machine.receive(event, now: time, into: &actions) }
             guard journal != nil else { continue }
-            if cluster != nil, cluster != machine.inbox.clusterID { journal?.forgetSeqs() }
+            if restores != machine.restores { journal?.forgetSeqs() }
             journal?.add(frame, events, watched: machine.watched, token: token?.token)
             // The actions are performed after each frame, so that results and notices keep their order among the frames
             // in the journal.

@@ -49,6 +49,7 @@ extension RoostSession {
             journal = SessionJournal(operations: waiting.operations, handed: machine.inbox.journaledCount)
             return SessionJournal.Batch(
                 items: waiting.items, resumePoint: machine.start, cluster: machine.inbox.clusterID,
+                restores: machine.restores, restoredAt: machine.restoredAt, newestSeen: machine.newestSeen,
                 clusterTime: clusterTime, nodes: waiting.nodes, isLimited: isLimited)
         }
     }

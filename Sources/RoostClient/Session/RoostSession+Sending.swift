@@ -98,15 +98,15 @@ extension RoostSession {
     ///   - isUnsent: whether the frame is a message that no node can have yet, so that it can be withdrawn until it is
     ///     written.
     ///   - chosenAt: when the user made a change, in microseconds of the cluster's time.
-    ///   - cluster: the id of the cluster to which the frame's seqs belong. A restore from a backup changes that id.
-    package func submitRaw(_ text: ByteBuffer, isUnsent: Bool = false, chosenAt: Int64? = nil, cluster: String? = nil)
+    ///   - restores: how many restores the caller had followed when it made the frame. A later one voids its seqs.
+    package func submitRaw(_ text: ByteBuffer, isUnsent: Bool = false, chosenAt: Int64? = nil, restores: Int? = nil)
         -> SendTicket?
     {
         func completed(_ given: OutgoingSend) throws(RoostError) -> OutgoingSend {
             var send = given
             send.isUnsent = isUnsent && !send.isChange
             if send.context == .chosen(at: nil) { send.context = .chosen(at: chosenAt) }
-            return cluster == nil || cluster == machine.inbox.clusterID ? send : try send.withoutSeqs()
+            return restores == nil || restores == machine.restores ? send : try send.withoutSeqs()
         }
         switch try? ClientFrame(parsing: text, contentLimit: 16_777_216) {
         case .send(let send)?:

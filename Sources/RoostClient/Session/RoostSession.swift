@@ -31,9 +31,9 @@ public actor RoostSession {
     private var wakeAt: UInt64?
     var consumer: CheckedContinuation<Void, Never>?
     private(set) var end: Result<Void, RoostError>?
-    private let noticeSink: AsyncStream<SessionNotice>.Continuation
+    private var noticeQueue: NoticeQueue
 
-    /// What happens to the session; the newest 64 are kept for a slow reader.
+    /// What happens to the session. A slow reader gets the newest 64, with `noticesDropped` among them.
     public nonisolated let notices: AsyncStream<SessionNotice>
     private let presenceSink: AsyncStream<UserPresence>.Continuation
 
@@ -64,7 +64,9 @@ public actor RoostSession {
         journal = options.hasJournal ? SessionJournal() : nil
         token = identity.token
         eventLoop = MultiThreadedEventLoopGroup.singleton.next()
-        (notices, noticeSink) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(64))
+        let queue = NoticeQueue()
+        noticeQueue = queue
+        notices = queue.stream
         (presence, presenceSink) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1_024))
         var options = options
         options.serverCount = client.givenCount
@@ -205,14 +207,14 @@ public actor RoostSession {
                 if case .connected = notice { client.transport.prefer(client.servers[machine.servers.current]) }
                 if journal == nil { askWhatIsGone(after: notice) }
                 journal?.items.append(.notice(notice))
-                noticeSink.yield(notice)
+                noticeQueue.add(notice)
             case .tell(let frame):
                 presenceSink.yield(UserPresence(user: frame.user, status: frame.status, isQuiet: frame.isQuiet))
             case .halt(let conversation, let seq): halts[MessagePlace(conversation, seq)]?.finish()
             case .finish(let error):
                 end = error.map { .failure($0) } ?? .success(())
                 askingWhatIsGone?.cancel()
-                noticeSink.finish()
+                noticeQueue.finish()
                 presenceSink.finish()
                 wakeConsumer()
             }
@@ -269,7 +271,7 @@ public actor RoostSession {
                 token = fresh
                 feed(.renewed(token: fresh.token))
             } catch {
-                noticeSink.yield(.serverError(error))
+                noticeQueue.add(.serverError(error))
                 if error.retryable { feed(.renewalFailed) }
             }
         }
@@ -293,14 +295,14 @@ public actor RoostSession {
     }
 
     private func askWhatIsGone(in id: ConversationID) async {
-        let cluster = machine.inbox.clusterID
+        let restores = machine.restores
         var rest = machine.inbox.waitingSeqs(in: id)[...]
         while !rest.isEmpty, let token = token?.token {
             let asked = Array(rest.prefix(50))
             rest = rest.dropFirst(asked.count)
             // A restored cluster gives these seqs to other messages.
             guard let there = try? await client.messages(asked, in: id, token: token),
-                cluster == machine.inbox.clusterID
+                restores == machine.restores
             else { return }
             feed(.missing(asked.filter { seq in !there.contains { $0.seq == seq } }, in: id))
         }

@@ -25,6 +25,10 @@ struct SessionJournal: Sendable {
         /// Where a new session may start. This is valid once the batches before this one are stored.
         var resumePoint: SessionStart
         var cluster: String?
+        /// If this count has risen, the consumer must forget its messages and seqs before it applies the items.
+        var restores: Int
+        var restoredAt: Int64?
+        var newestSeen: NewestSeen?
         var clusterTime: Int64?
         var nodes: [String]?
         var isLimited: Bool = false

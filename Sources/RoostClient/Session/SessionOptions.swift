@@ -44,6 +44,10 @@ public struct SessionOptions: Sendable, Equatable {
     var backlog: UInt32?
     /// The cluster whose seqs the consumer knows.
     var knownCluster: String?
+    /// The newest message that the consumer has had from that cluster.
+    var newestSeen: NewestSeen?
+    /// How many restores the consumer has followed before this session.
+    var restores: Int = 0
 
     public init() {}
 }
@@ -67,4 +71,7 @@ public enum SessionNotice: Sendable, Equatable {
     case left(ConversationID)
     /// An error that names no send of this session.
     case serverError(RoostError)
+    /// Earlier notices were dropped, because too many were waiting for the reader. Load again what you keep up to date
+    /// with them, such as a list of conversations.
+    case noticesDropped
 }

@@ -19,6 +19,8 @@ struct ChatState: Sendable {
         var memberNews: Set<ConversationID> = []
         /// The conversations whose threads have to be fetched from a node.
         var threadNews: Set<ConversationID> = []
+        /// The newest message in the pages of history and the conversations that nodes have sent.
+        var newestFetched: NewestSeen?
     }
 
     let me: UserID
@@ -61,6 +63,8 @@ struct ChatState: Sendable {
     /// The last seq of each conversation when the store was emptied. A session may repeat earlier messages, but leaves
     /// out those that were sent from here, so storing them could leave a gap.
     var emptiedAt: [ConversationID: UInt64]
+    /// When a restore emptied the store, in UNIX seconds. Earlier messages could leave a gap in the same way.
+    var restoredAt = 0.0
     /// Records that say that the user has left a conversation which this device does not know yet.
     private var leftUnknown: [ConversationID: ConversationRecord] = [:]
 
@@ -120,7 +124,8 @@ struct ChatState: Sendable {
         guard let message = receive(copy: told) else { return }
         timelines[id]?.add(message)
         typing[id]?.removeAll { $0 == message.sender }
-        effects.writes.append(message.seq > emptiedAt[id] ?? 0 ? .add(message) : .correct([message]))
+        let addition: StoreWrite = message.sentAt < restoredAt ? .extend(message) : .add(message)
+        effects.writes.append(message.seq > emptiedAt[id] ?? 0 ? addition : .correct([message]))
         if !message.isPlain || message.mentions.names(me) { fetchUnlessTold([message.thread], in: id) }
         guard let known = conversations[id] else { return reach(message.seq, in: id) }
         let isAcceptance = told.revision == 0
@@ -191,6 +196,7 @@ struct ChatState: Sendable {
     mutating func receive(_ told: ConversationRecord) {
         let id = told.id
         let known = conversations[told.id]
+        effects.newestFetched.advance(to: told.lastMessage.flatMap { NewestSeen($0) })
         guard known?.isDeleted != true else { return }
         guard !told.isDeleted else { return drop(deleted: id) }
         guard known != nil || told.type != nil else { return leftUnknown[id] = told }
@@ -220,6 +226,7 @@ struct ChatState: Sendable {
 
     /// Takes in messages from a page of history. Returns them brought up to date, oldest first.
     mutating func loaded(_ messages: [MessageRecord], in id: ConversationID) -> [MessageRecord] {
+        for message in messages { effects.newestFetched.advance(to: NewestSeen(message)) }
         let page = upToDate(messages).sorted { $0.seq < $1.seq }
         replace(with: page, in: id)
         return page

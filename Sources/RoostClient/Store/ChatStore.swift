@@ -12,6 +12,8 @@ struct AccountRecord: Codable, Equatable, Sendable {
     /// When `token` was issued, in UNIX seconds of the cluster's time.
     var tokenAt: Double?
     var cluster: String?
+    /// The newest message that the device has had from that cluster.
+    var newestSeen: NewestSeen?
     /// The URLs of the cluster's nodes, as the last connection has listed them.
     var nodes: [String]?
     /// The time up to which the device has all messages, in UNIX seconds.
@@ -44,6 +46,8 @@ enum StoreWrite: Sendable {
     case answered(MessageID)
     /// Adds a message from the WebSocket session. The session skips no messages, so this leaves no gap.
     case add(MessageRecord)
+    /// Adds such a message only if an earlier one of its conversation is stored.
+    case extend(MessageRecord)
     /// Adds a page of history, oldest message first. It is the newest page, or the page that ends at `before`. The page
     /// is kept only if it leaves no gap to what is stored.
     case page([MessageRecord], before: UInt64?, isMainLine: Bool = false)
@@ -59,7 +63,7 @@ enum StoreWrite: Sendable {
     /// Whether this write adds messages that can be fetched from a node again.
     var addsCopies: Bool {
         switch self {
-        case .add, .page: true
+        case .add, .extend, .page: true
         default: false
         }
     }
@@ -231,6 +235,8 @@ struct ChatStore: Sendable {
             try db.execute(sql: "DELETE FROM records WHERE kind = 'pending' AND key = ?", arguments: ["\(id)"])
         case .add(let message):
             if try message.seq >= first(in: message.conversation, db) ?? 0 { try add([message], db) }
+        case .extend(let message):
+            if try message.seq >= first(in: message.conversation, db) ?? .max { try add([message], db) }
         case .page(let page, let before, let isMainLine): try add(page: page, before: before, isMainLine, db)
         case .correct(let page):
             for told in page {
