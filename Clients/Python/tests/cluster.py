@@ -10,6 +10,8 @@ sys.path.append(str(Path(__file__).resolve().parents[3] / "Tests/Support"))
 
 from local_cluster import ROOST, LocalCluster, authorization, local_nodes, write_cluster_json
 
+__all__ = ["BINARY", "Cluster", "LocalCluster", "local_nodes", "write_cluster_json"]
+
 BINARY = ROOST
 PORT = 19_100
 
