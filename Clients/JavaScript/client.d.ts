@@ -99,6 +99,8 @@ export interface RoostState {
   retryAt: number | null
   /** How much of what the user did waits for an answer of the cluster, be it for want of a connection. */
   pending: number
+  /** How many messages were refused, and stay on this device until they are retried or discarded. */
+  failed: number
   /**
    * Set while the store can not be read or written (`storage`): it is tried again every second, and what the user does
    * waits. With `storage_denied` the browser forbids storage: everything works, but a reload forgets it.
@@ -118,6 +120,7 @@ export class Roost implements Live<RoostState> {
   readonly me: Me | null
   readonly retryAt: number | null
   readonly pending: number
+  readonly failed: number
   readonly storageError: RoostError | null
   readonly limited: boolean
   readonly call: Call | null
@@ -279,8 +282,11 @@ export class Roost implements Live<RoostState> {
    * Rejects with `rate_limited`, `unreachable` or `invalid_field`, and with the signal's reason when that is aborted.
    */
   previewLink(url: string, options?: { signal?: AbortSignal }): Promise<LinkPreview | null>
-  /** In one's own messages, newest first. Beside a filter, the text may be empty. */
-  search(text: string, options?: Omit<SearchOptions, 'cursor' | 'partial'>): Promise<Found[]>
+  /**
+   * In one's own messages, newest first. Beside a filter, the text may be empty. With `incomplete`, some
+   * conversations could not be searched.
+   */
+  search(text: string, options?: Omit<SearchOptions, 'cursor' | 'partial'>): Promise<Found[] & { incomplete?: true }>
   /** The same page by page. A page may be short or empty and still have a `cursor`. */
   searchPage(text: string, options?: SearchOptions): Promise<SearchPage>
   /**
@@ -825,7 +831,7 @@ declare class Chat extends MessageList<ChatState> {
   thread(seq: number, options?: { history?: number }): Promise<Thread>
   /**
    * Finds threads whose root the user cannot read, because they joined later, or have hidden or cleared it. Gives the
-   * latest reply of up to 20, newest first, from among the conversation's latest 100 messages.
+   * latest reply of each, newest first, from among the conversation's latest 100 messages.
    */
   repliesWithoutRoot(): Promise<Message[]>
   /** Marks the main line. With `{ threads: true }` it marks everything, also in all threads. */

@@ -7,6 +7,7 @@ import { countsAfter, MessageList } from './message-list.js'
 import { hooksOf } from './programs.js'
 import { reading } from './reading.js'
 import { pinChanges, repliesWithoutRoot, selected } from './search.js'
+import { between } from './sorted.js'
 import { forgetMarks, markThread } from './thread-marks.js'
 
 /** @extends {MessageList<import('../client').ChatState>} */
@@ -47,7 +48,7 @@ export class Chat extends MessageList {
   /** @param {number} seq */
   async thread(seq, { history = 50 } = {}) {
     const { openThread } = await onDemand.thread()
-    const parts = { MessageList, markThread, forgetMarks, unsupported }
+    const parts = { MessageList, markThread, forgetMarks, between, unsupported }
     return openThread(this.#core, this, seq, history, this.#threads, parts)
   }
 
@@ -69,7 +70,8 @@ export class Chat extends MessageList {
     if (!upTo?.seq) return catalog.markRead(this.id)
     if (upTo.id && !this.#core.operations.target(this.id, { id: upTo.id, seq: upTo.seq }).seq) return
     const { readSeq, unread, type } = this.conversation
-    const after = (/** @type {number} */ seq) => this.messages.filter(each => countsAfter(each, seq, type)).length
+    const after = (/** @type {number} */ seq) =>
+      between(this.messages, seq).filter(each => countsAfter(each, seq, type)).length
     const unloaded = this.hasNewer ? Math.max(0, unread - after(readSeq)) : 0
     catalog.markRead(this.id, upTo.seq, after(upTo.seq) + unloaded)
   }

@@ -1,10 +1,30 @@
+import { Journal } from './journal.js'
 import { Live } from './live.js'
+import { countBefore } from './sorted.js'
 import { markThread } from './thread-marks.js'
 import { FOREVER } from './views.js'
 
-/** @extends {Live<import('../client').ConversationsState>} */
+/** @typedef {import('../client').Conversation} Conversation */
+
+/** @param {Conversation} a @param {Conversation} b */
+const compare = (a, b) =>
+  Number(b.pinned) - Number(a.pinned) || b.activeAt - a.activeAt || Number(a.id < b.id) - Number(a.id > b.id)
+
+/**
+ * The list stays sorted, and a change of one conversation moves only that one.
+ * @extends {Live<import('../client').ConversationsState>}
+ */
 export class Conversations extends Live {
   #core
+  /** @type {Journal<string>} */
+  #journal = new Journal()
+  #readJournal = this.#journal.reader()
+  #peopleVersion = 0
+  /** @type {Conversation[]} */
+  #sorted = []
+  /** @type {Map<string, Conversation>} The same conversations, by id. */
+  #listed = new Map()
+  #sums = { unread: 0, totalUnread: 0, threadUnread: 0 }
 
   /** @param {import('./core.js').Core} core */
   constructor(core) {
@@ -14,19 +34,65 @@ export class Conversations extends Live {
 
   /** @override @returns {import('../client').ConversationsState} */
   snapshot() {
-    const { state } = this.#core
-    const items = [...state.conversations.keys()].flatMap(id => this.get(id) ?? [])
-      .filter(({ blocked, lastMessage }) => !blocked || lastMessage)
-    const audible = items.filter(({ muted, archived }) => !muted && !archived)
+    const { state, people } = this.#core
+    const ids = this.#readJournal()
+    // A last message also depends on what its open chat has loaded, and an unsent one on the time.
+    const unsent = [...state.pending.values()].map(({ operation }) => operation.conversation_id)
+    if (!ids || people.version !== this.#peopleVersion) this.#rebuild()
+    else for (const id of new Set([...ids, ...state.timelines.keys(), ...unsent])) this.#update(id)
     return {
-      items: items.sort((a, b) =>
-        Number(b.pinned) - Number(a.pinned) || b.activeAt - a.activeAt || (a.id < b.id ? 1 : -1)),
+      items: this.#sorted.slice(),
       loaded: state.hasList || state.cursor !== undefined,
       hasMore: state.cursor !== null,
-      unread: audible.reduce((sum, { unread }) => sum + unread, 0),
-      totalUnread: audible.reduce((sum, { badge }) => sum + badge, 0),
-      threadUnread: items.reduce((sum, { threadUnread }) => sum + threadUnread, 0),
+      ...this.#sums,
     }
+  }
+
+  /** @override @param {string} [id] of the only conversation that may have changed */
+  changed(id) {
+    if (id) this.#journal.note(id)
+    else this.#journal.noteAll()
+    super.changed()
+  }
+
+  #rebuild() {
+    const { state, people } = this.#core
+    this.#peopleVersion = people.version
+    this.#sorted = [...state.conversations.keys()].flatMap(id => this.#listable(id) ?? []).sort(compare)
+    this.#listed = new Map(this.#sorted.map(item => [item.id, item]))
+    this.#sums = { unread: 0, totalUnread: 0, threadUnread: 0 }
+    for (const item of this.#sorted) this.#count(item, 1)
+  }
+
+  /** @param {string} id */
+  #update(id) {
+    const [old, fresh] = [this.#listed.get(id), this.#listable(id)]
+    const placeOf = (/** @type {Conversation} */ item) => countBefore(this.#sorted, each => compare(each, item) < 0)
+    if (old === fresh) return
+    if (old) {
+      this.#sorted.splice(placeOf(old), 1)
+      this.#listed.delete(id)
+      this.#count(old, -1)
+    }
+    if (fresh) {
+      this.#sorted.splice(placeOf(fresh), 0, fresh)
+      this.#listed.set(id, fresh)
+      this.#count(fresh, 1)
+    }
+  }
+
+  /** @param {string} id */
+  #listable(id) {
+    const conversation = this.get(id)
+    return conversation?.blocked && !conversation.lastMessage ? undefined : conversation
+  }
+
+  /** @param {Conversation} item @param {1 | -1} sign whether it comes or goes */
+  #count({ muted, archived, unread, badge, threadUnread }, sign) {
+    this.#sums.threadUnread += sign * threadUnread
+    if (muted || archived) return
+    this.#sums.unread += sign * unread
+    this.#sums.totalUnread += sign * badge
   }
 
   get items() { return this.getSnapshot().items }

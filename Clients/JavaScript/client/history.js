@@ -59,11 +59,11 @@ export class History {
   /** @param {MessageRecord[]} stored @param {number} from where the store begins to have all that belongs here */
   #showStored(stored, from) {
     const timeline = this.#timeline
-    const { root, quoted } = timeline
+    const { root } = timeline
     const whole = stored.filter(({ seq }) => seq >= from)
     timeline.prepend(whole.filter(timeline.takes), (whole[0]?.seq ?? Infinity) > (root ?? 1))
     const storedRoot = stored.find(({ seq }) => seq === root)
-    if (storedRoot && !quoted.has(storedRoot.seq)) quoted.set(storedRoot.seq, storedRoot)
+    if (storedRoot && !timeline.quoted.has(storedRoot.seq)) timeline.quote(storedRoot.seq, storedRoot)
   }
 
   /** @param {number} count */
@@ -163,7 +163,7 @@ export class History {
     for (const seq of seqs) {
       const message = found.find(each => each.seq === seq) ?? null
       if (!message) this.#timeline.remove(seq, seq)
-      this.#timeline.quoted.set(seq, message)
+      this.#timeline.quote(seq, message)
     }
   }
 

@@ -4,7 +4,7 @@ import { Dispatcher } from './dispatcher.js'
 import { fetchUpdates, outdatedBy } from './fallback.js'
 import { newId } from './ids.js'
 import { Lane } from './lane.js'
-import { Watcher } from './presence.js'
+import { mayChangeWatched, Watcher } from './presence.js'
 import { Records, removeCopies } from './records.js'
 import { loadProfile, refresh } from './refresh.js'
 import { repeater } from './repeater.js'
@@ -168,7 +168,7 @@ export class Leader {
     for (const frame of frames.filter(isFetched)) this.#connection.feed({ type: 'loaded', frame })
     await this.#emptied
     await this.#records.keep(frames)
-    if (frames.some(({ op }) => op === 'conversation' || op === 'listed')) this.#watcher.update()
+    if (frames.some(mayChangeWatched)) this.#watcher.update()
   }
 
   /**

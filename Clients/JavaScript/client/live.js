@@ -123,5 +123,9 @@ function reuse(old, fresh) {
 /** @param {any} a @param {any} b */
 function isAlike(a, b) {
   if (!Array.isArray(a) || !Array.isArray(b)) return Object.is(a, b)
-  return a.length === b.length && a.every((item, index) => item === b[index])
+  if (a.length !== b.length) return false
+  // Most changes are near the end of a chat.
+  let index = a.length - 1
+  while (index >= 0 && a[index] === b[index]) index--
+  return index < 0
 }

@@ -7,6 +7,7 @@ import { qualified } from './own-changes.js'
 import { votesOf } from './polls.js'
 import { receiptsOf } from './receipts.js'
 import { mentioning } from './search.js'
+import { between } from './sorted.js'
 import { Typing } from './typing.js'
 
 /**
@@ -56,8 +57,7 @@ export class MessageList extends Live {
   listState() {
     const type = this.#core.state.conversations.get(this.id)?.type
     const [{ views }, { root }] = [this.#core, this.#timeline]
-    const timeline = views.timeline(this.id, root)
-    const messages = /** @type {Message[]} */ (timeline.filter(({ kind }) => !kind))
+    const { timeline, messages } = views.lists(this.id, root)
     const [after, upTo] = this.#unread
     return {
       conversation: /** @type {import('../client').Conversation} */ (views.conversation(this.id)),
@@ -65,7 +65,7 @@ export class MessageList extends Live {
       timeline,
       members: this.#members.shown,
       typing: views.typing(this.id),
-      firstUnread: messages.find(each => countsAfter(each, after, type, root) && (each.seq ?? 0) <= upTo) ?? null,
+      firstUnread: between(messages, after, upTo).find(each => countsAfter(each, after, type, root)) ?? null,
       hasOlder: this.#timeline.hasOlder,
       hasNewer: this.#timeline.hasNewer,
     }

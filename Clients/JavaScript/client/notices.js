@@ -44,7 +44,7 @@ export class Notices {
       return
     }
     this.#waiting.delete(key)
-    const record = this.#core.state.held(id).find(each => each.seq === seq)
+    const record = this.#core.state.copyOf(id, seq)
     if (record) this.#emit(record)
   }
 

@@ -19,6 +19,8 @@ export class People {
   #doubted = new Set()
   /** @type {Set<string>} those whose lookup has failed */
   #failed = new Set()
+  /** It rises whenever somebody may have to be shown differently, or looked up again. */
+  version = 0
   /** It is told when a status ends, in seconds. */
   expireAt = (/** @type {number} */ _seconds) => {}
 
@@ -112,16 +114,19 @@ export class People {
 
   /** @param {User} user */
   #hold(user) {
+    this.version++
     this.#users.set(user.id, user)
     if (user.status?.until) this.expireAt(user.status.until / 1_000)
   }
 
   forget() {
+    this.version++
     for (const each of [this.#users, this.#missing, this.#revisions, this.#doubted, this.#failed]) each.clear()
   }
 
   /** @param {Set<string>} current those whose names the list keeps up to date */
   doubtAllBut(current) {
+    this.version++
     this.#doubted = new Set([...this.#users.keys()].filter(id => !current.has(id)))
     this.changed()
   }

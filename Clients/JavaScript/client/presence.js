@@ -15,6 +15,13 @@ function whomToWatch({ conversations, me }, focus) {
   return [...new Set(conversations.size ? [me, ...users] : [])].slice(0, MAX_WATCHED).sort()
 }
 
+/**
+ * Most copies of a conversation bring only new counts, and are not worth a look at all conversations.
+ * @param {import('./wire').Frame} frame
+ */
+export const mayChangeWatched = ({ op, conversation }) =>
+  op === 'listed' || (op === 'conversation' && Boolean(conversation.members || conversation.deleted))
+
 /** Tells a node what is on screen, and whose coming and going this device wants to hear of. */
 export class Watcher {
   /** @type {string | null} */

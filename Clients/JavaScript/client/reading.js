@@ -1,5 +1,6 @@
 import { isCutOff } from './conversation-copies.js'
 import { isInMain } from './copies.js'
+import { between } from './sorted.js'
 
 /**
  * The user's own read mark, which is shown before a node has it.
@@ -38,7 +39,8 @@ export function seeing(state, id, wanted, unread) {
   if (!known || known.left) return undefined
   const { own_read: own = { seq: 0, seen: 0 }, read_seq = 0 } = known
   const seen = Math.max(wanted, own.seen)
-  const held_by = [...state.timelines.get(id)?.messages ?? [], known.last_message].find(each =>
+  const passed = between(state.timelines.get(id)?.messages ?? [], Math.max(read_seq, own.seq), seen)
+  const held_by = [...passed, known.last_message].find(each =>
     each?.streaming && (isInMain(each) || !state.hasThreads) && !isCutOff(state, id) &&
     each.seq > Math.max(read_seq, own.seq) && each.seq <= seen)?.seq
   const seq = held_by ? held_by - 1 : seen

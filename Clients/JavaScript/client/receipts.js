@@ -38,7 +38,7 @@ function receiptOf({ user_id, delivered_seq = 0, read_seq = 0, missed }, { marks
 export function deliveryOf(conversation, seq, me, isDisabled = () => false) {
   if (seq === conversation.read_by_all) return 'read'
   const least = seq === conversation.delivered_to_all ? 'delivered' : 'sent'
-  const others = conversation.member_count > 100 ? [] : conversation.members.filter(({ user_id }) => user_id !== me)
+  const others = othersIn(conversation, me)
   const receiptsAmong = (/** @type {typeof others} */ members) =>
     members.flatMap(member => receiptOf(member, conversation, seq) ?? [])
   const ofActive = receiptsAmong(others.filter(({ user_id }) => !isDisabled(user_id)))
@@ -46,6 +46,39 @@ export function deliveryOf(conversation, seq, me, isDisabled = () => false) {
   if (receipts.length === 0 || !receipts.every(({ delivered }) => delivered)) return least
   return receipts.every(({ read }) => read) ? 'read' : 'delivered'
 }
+
+/**
+ * Returns the seqs for which `deliveryOf` may differ between two copies of a conversation, or null if it may for all.
+ * @param {ConversationRecord | undefined} before @param {ConversationRecord | undefined} after @param {string} me
+ * @returns {[number, number][] | null} ranges behind the first seq, up to the second
+ */
+export function changedDeliveries(before, after, me) {
+  if (before === after) return []
+  if (!before || !after) return null
+  const [old, fresh] = [marksOf(before, me), marksOf(after, me)]
+  if (old.length !== fresh.length || old.some(({ key }, index) => key !== fresh[index].key)) return null
+  const moves = old.flatMap(({ seqs }, index) => seqs.map((seq, kind) => [seq, fresh[index].seqs[kind]]))
+    .filter(([from, to]) => from !== to).flat()
+  const ticks = [before, after].flatMap(({ read_by_all = 0, delivered_to_all = 0 }) => [read_by_all, delivered_to_all])
+  const ranges = ticks.map(seq => /** @type {[number, number]} */ ([seq - 1, seq]))
+  return moves.length ? [...ranges, [Math.min(...moves), Math.max(...moves)]] : ranges
+}
+
+/**
+ * How far each other member has received and read. The `key` has all else that their receipts depend on.
+ * @param {ConversationRecord} conversation @param {string} me
+ */
+function marksOf(conversation, me) {
+  return othersIn(conversation, me).map(({ user_id, delivered_seq = 0, read_seq = 0, missed = [] }) => {
+    const { delivered = 0, read = 0, missed: missedSince } = conversation.marks?.[user_id] ?? {}
+    const key = [user_id, ...[...missed, ...missedSince ?? []].flatMap(({ from, to }) => [from, to])].join()
+    return { key, seqs: [Math.max(delivered_seq, delivered, read_seq, read), Math.max(read_seq, read)] }
+  })
+}
+
+/** @param {ConversationRecord} conversation @param {string} me */
+const othersIn = ({ member_count, members }, me) =>
+  (member_count > 100 ? [] : members.filter(({ user_id }) => user_id !== me))
 
 /**
  * Who has a message, and who has read it. Up to 100 members that is known here.

@@ -31,6 +31,11 @@ export class Recent {
     keep(this.#messages, key, { heard: ++this.heard, message: copy, isNew: isNew || Boolean(known?.isNew) })
   }
 
+  /** @param {string} id of a conversation @param {number} seq */
+  get(id, seq) {
+    return this.#messages.get(`${id}/${seq}`)?.message
+  }
+
   /** @param {MessageRecord} message */
   isGone(message) {
     const known = this.#messages.get(keyOf(message))?.message

@@ -89,11 +89,12 @@ export class Roost extends Live {
   snapshot() {
     const { views, state, storageError, isLimited, http } = this.#core
     const pending = [...state.pending.values()].filter(({ error }) => !error).length
+    const failed = state.pending.size - pending
     const { call } = this.#calling
     const limited = isLimited && this.#status === 'online'
     const status = this.#status
     const error = http.isPaused && ['offline', 'connecting'].includes(status) ? this.#pauseError : null
-    return { status, error, limited, me: views.me(), retryAt: this.#retryAt, pending, storageError, call }
+    return { status, error, limited, me: views.me(), retryAt: this.#retryAt, pending, failed, storageError, call }
   }
 
   get status() { return this.getSnapshot().status }
@@ -102,6 +103,7 @@ export class Roost extends Live {
   get hasThreads() { return this.#core.state.hasThreads }
   get retryAt() { return this.getSnapshot().retryAt }
   get pending() { return this.getSnapshot().pending }
+  get failed() { return this.getSnapshot().failed }
   get storageError() { return this.getSnapshot().storageError }
   get limited() { return this.getSnapshot().limited }
   get call() { return this.getSnapshot().call }
@@ -243,6 +245,7 @@ export class Roost extends Live {
     if (!this.#chats.delete(id)) return
     this.#core.rosters.everybody.delete(id)
     this.#core.state.timelines.delete(id)
+    this.#conversations.changed(id)
     const next = [...this.#chats.keys()].at(-1) ?? null
     this.#core.tabs.ask('focus', next)
     if (next && this.#core.isWanted) this.#core.rosters.opened(next)
@@ -405,7 +408,8 @@ export class Roost extends Live {
   /** @param {string} [conversation] */
   #changed(conversation) {
     for (const [id, chat] of this.#chats) if (!conversation || conversation === id) chat.changed()
-    for (const live of [this.#conversations, ...this.#threadLists, this.#contacts]) live.changed()
+    this.#conversations.changed(conversation)
+    for (const live of [...this.#threadLists, this.#contacts]) live.changed()
     this.changed()
   }
 

@@ -56,7 +56,6 @@ export async function fetchMessages({ catalog, handedOut, state, views }, id, se
 
 /** So many of a conversation's latest messages are searched for replies whose root is missing. */
 const LATEST = 100
-const MAX_THREADS = 20
 
 /**
  * The latest reply of each thread that the main line does not lead to, newest first.
@@ -67,8 +66,11 @@ export async function repliesWithoutRoot({ catalog, handedOut, state, views }, i
     .filter(each => each.thread && !each.deleted && views.isThere(each)).sort((one, other) => other.seq - one.seq)
   const latest = replies.filter((reply, index) => replies.findIndex(({ thread }) => thread === reply.thread) === index)
   const shown = views.timeline(id)
-  const unsure = latest.filter(({ thread }) => !shown.some(({ seq }) => seq === thread)).slice(0, MAX_THREADS)
-  const roots = unsure.length ? await catalog.messages(id, { seqs: unsure.map(({ thread }) => thread).join() }) : []
+  const unsure = latest.filter(({ thread }) => !shown.some(({ seq }) => seq === thread))
+  const wanted = unsure.map(({ thread }) => thread)
+  /** @type {import('./wire').MessageRecord[]} */
+  const roots = []
+  while (wanted.length) roots.push(...await catalog.messages(id, { seqs: wanted.splice(0, SEQS_PER_REQUEST).join() }))
   return unsure.filter(({ thread }) => !roots.some(({ seq }) => seq === thread)).map(reply => handedOut.add(reply))
 }
 
@@ -114,10 +116,12 @@ export async function pinChanges({ http, people }, id, { cursor, limit = 50 } = 
 export async function search(core, text, { limit = 20, ...options }) {
   /** @type {import('../client').SearchPage} */
   let page = { messages: [], cursor: null }
+  /** @type {import('../client').Found[] & { incomplete?: true }} */
   const found = []
   do {
     page = await searchPage(core, text, { ...options, limit, partial: false, cursor: page.cursor })
     found.push(...page.messages)
+    if (page.incomplete) found.incomplete = true
   } while (page.cursor && found.length < limit)
   return found
 }

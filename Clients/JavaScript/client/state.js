@@ -152,6 +152,13 @@ export class State {
     return [...this.timelines.get(id)?.all ?? [], ...this.recent.of(id), ...(last ? [last] : [])]
   }
 
+  /** @param {string} id @param {number} seq @returns {MessageRecord | undefined} a copy that is in memory */
+  copyOf(id, seq) {
+    const last = this.conversations.get(id)?.last_message
+    return this.timelines.get(id)?.copiesOf(seq)[0] ?? this.recent.get(id, seq) ??
+      (last?.seq === seq ? last : undefined)
+  }
+
   /**
    * Messages of one conversation that were read from somewhere, as they are by now. Cleared ones are left out.
    * @param {MessageRecord[]} messages @param {number} [asked] what `recent.heard` was before they were read

@@ -13,6 +13,7 @@ import { mayChangeThreads, repeater } from './repeater.js'
  * @property {typeof import('./message-list.js').MessageList} MessageList
  * @property {typeof import('./thread-marks.js').markThread} markThread
  * @property {typeof import('./thread-marks.js').forgetMarks} forgetMarks
+ * @property {typeof import('./sorted.js').between} between
  * @property {() => Error} unsupported
  */
 
@@ -45,7 +46,7 @@ export async function openThread(core, chat, seq, history, open, parts) {
 const ask = ({ http }, id, seq) => http.get(`/conversations/${id}/threads/${seq}`)
 
 /** @param {Parts} parts */
-function threadClass({ MessageList, markThread, forgetMarks }) {
+function threadClass({ MessageList, markThread, forgetMarks, between }) {
   /** @extends {MessageList<ThreadState>} */
   class Thread extends MessageList {
     #core
@@ -85,10 +86,10 @@ function threadClass({ MessageList, markThread, forgetMarks }) {
       const held = this.hasLostRoot ? undefined : state.timelines.get(this.id)?.lookUp(this.seq)
       const { root, replies } = views.root(held, this.#told?.root)
       this.#rootId ??= held?.id
-      const written = list.messages.filter(({ mine, seq, deleted }) => mine && seq && !deleted).at(-1)?.seq ?? 0
+      const untold = between(list.messages, this.#told?.root.replies?.last_seq ?? 0)
       this.#readSeq = Math.max(this.#readSeq, marks[this.seq] ?? 0, marks[0] ?? 0)
       // A reply counts as reading until a node has told whether it did. Nodes leave out deleted replies.
-      const readSeq = Math.max(this.#readSeq, written > (this.#told?.root.replies?.last_seq ?? 0) ? written : 0)
+      const readSeq = Math.max(this.#readSeq, untold.filter(({ mine, deleted }) => mine && !deleted).at(-1)?.seq ?? 0)
       const following = this.#following ?? this.#told?.following ?? false
       const unread = following && !left && readSeq < (replies?.lastSeq ?? 0) ? this.#told?.unread ?? 0 : 0
       return { ...list, root, replies, following, unread, readSeq }
@@ -108,9 +109,9 @@ function threadClass({ MessageList, markThread, forgetMarks }) {
     /** @param {Message} [message] */
     markRead(message) {
       const { messages, readSeq, replies } = this.getSnapshot()
-      const wanted = message?.seq ?? Math.max(replies?.lastSeq ?? 0, messages.filter(({ seq }) => seq).at(-1)?.seq ?? 0)
+      const wanted = message?.seq ?? Math.max(replies?.lastSeq ?? 0, between(messages, readSeq).at(-1)?.seq ?? 0)
       // Nodes push no answer that the mark has passed.
-      const answer = messages.find(({ streaming, seq }) => streaming && (seq ?? 0) > readSeq)?.seq ?? Infinity
+      const answer = between(messages, readSeq, wanted).find(({ streaming }) => streaming)?.seq ?? Infinity
       const seq = Math.min(wanted, answer - 1)
       if (seq > Math.max(readSeq, this.seq)) markThread(this.#core, this.id, this.seq, seq)
     }
@@ -132,7 +133,7 @@ function threadClass({ MessageList, markThread, forgetMarks }) {
       this.#isOpen = false
       super.end()
       this.#core.listeners.delete(this.#hear)
-      this.#core.state.timelines.get(this.id)?.threads.delete(this.seq)
+      this.#core.state.timelines.get(this.id)?.closeThread(this.seq)
       this.#closed()
     }
 
@@ -156,8 +157,8 @@ function threadClass({ MessageList, markThread, forgetMarks }) {
       this.#told = { ...told, root: { seq, replies: told.root.replies, unavailable: told.root.unavailable } }
       this.#readSeq = Math.max(this.#readSeq, told.read_seq)
       const [root = null] = told.root.unavailable ? [] : core.state.upToDate([given], asked)
-      const { quoted } = core.state.timeline(id).thread(seq)
-      if (!root || !quoted.get(seq)) quoted.set(seq, root)
+      const timeline = core.state.timeline(id).thread(seq)
+      if (!root || !timeline.quoted.get(seq)) timeline.quote(seq, root)
       if (root) core.learn([{ op: 'loaded', conversation_id: id, messages: [root] }])
       forgetMarks(core, id, { [seq]: told.read_seq })
       this.changed()

@@ -1,4 +1,6 @@
 import { erased, hasExpired, newer, wasErasedEarly } from './copies.js'
+import { Journal } from './journal.js'
+import { placeOf } from './sorted.js'
 
 /** @typedef {import('./wire').MessageRecord} MessageRecord */
 
@@ -25,6 +27,7 @@ export class Timeline {
   hasNewer = false
   /**
    * Messages that are not loaded, but answered by one that is. Null: there is none, as far as this user may know.
+   * `quote` adds to them.
    * @type {Map<number, MessageRecord | null>}
    */
   quoted = new Map()
@@ -39,14 +42,23 @@ export class Timeline {
   threads = new Map()
   /** It has to be loaded again, because changes were withheld. */
   isStale = false
+  #readForMissing
+  /** The last result of `missing` had these arguments, and these messages were the reason for it. */
+  #lastMissing = { now: 0, hasRevisions: false, seqs: /** @type {number[]} */ ([]) }
+  #readForExpiry
+  #expiresAt = Infinity
 
   /**
    * @param {(message: Record<string, any>) => boolean} takes whether a message, or a `send`, belongs here
    * @param {number} [root] of the thread, if it is one. It is held among the `quoted`
+   * @param {Journal<number>} journal the seqs that have changed. A chat and its threads share it
    */
-  constructor(takes = () => true, root = undefined) {
+  constructor(takes = () => true, root = undefined, journal = new Journal()) {
     this.takes = takes
     this.root = root
+    this.journal = journal
+    this.#readForMissing = journal.reader()
+    this.#readForExpiry = journal.reader()
   }
 
   /**
@@ -54,9 +66,21 @@ export class Timeline {
    * @param {number} root
    */
   thread(root) {
-    const timeline = this.threads.get(root) ?? new Timeline(({ thread }) => thread === root, root)
+    const timeline = this.threads.get(root) ?? new Timeline(({ thread }) => thread === root, root, this.journal)
     this.threads.set(root, timeline)
     return timeline
+  }
+
+  /** @param {number} root */
+  closeThread(root) {
+    this.threads.delete(root)
+    this.journal.noteAll()
+  }
+
+  /** @param {number} seq @param {MessageRecord | null} message */
+  quote(seq, message) {
+    this.quoted.set(seq, message)
+    this.journal.note(seq)
   }
 
   get first() {
@@ -73,17 +97,24 @@ export class Timeline {
    * @param {number} now @param {boolean} [hasRevisions] nodes give them
    */
   missing(now, hasRevisions = false) {
-    const answered = this.messages.flatMap(({ reply_to: seq }) => seq ?? [])
-    const outdated = this.#own.filter(message =>
+    const [touched, last] = [this.#readForMissing(), this.#lastMissing]
+    const suspects = touched && now >= last.now && hasRevisions === last.hasRevisions
+      ? [...new Set([...last.seqs, ...touched])].flatMap(seq => this.#ownCopiesOf(seq)) : this.#own
+    const outdated = suspects.filter(message =>
       wasErasedEarly(message, now) || (hasRevisions && message.revision === undefined && !isEvent(message)))
-    const unknown = [...new Set(answered)].filter(seq => !this.quoted.has(seq) && !this.find(seq))
-    return [...outdated.map(({ seq }) => seq), ...unknown]
+    const replies = suspects.filter(({ seq, reply_to: target }) =>
+      target && !this.quoted.has(target) && !this.find(target) && this.find(seq))
+    this.#lastMissing = { now, hasRevisions, seqs: [...outdated, ...replies].map(({ seq }) => seq) }
+    return [...outdated.map(({ seq }) => seq), ...new Set(replies.flatMap(({ reply_to: target }) => target ?? []))]
   }
 
-  /** When the next message disappears, in seconds. */
+  /** No message disappears before this time, in seconds. It can be that of a message which was deleted meanwhile. */
   get expiresAt() {
-    const there = this.all.filter(({ deleted }) => !deleted)
-    return there.reduce((next, { expires_at: at = Infinity }) => Math.min(next, at), Infinity)
+    const touched = this.#readForExpiry()
+    const there = (touched?.flatMap(seq => this.copiesOf(seq)) ?? this.all).filter(({ deleted }) => !deleted)
+    const known = touched ? this.#expiresAt : Infinity
+    this.#expiresAt = there.reduce((next, { expires_at: at = Infinity }) => Math.min(next, at), known)
+    return this.#expiresAt
   }
 
   /** @returns {MessageRecord[]} whatever is held here and in the open threads, in any order */
@@ -95,9 +126,20 @@ export class Timeline {
     return [...this.messages, ...this.#beyond, ...this.quoted.values()].flatMap(message => message ?? [])
   }
 
+  /** @param {number} seq @returns {MessageRecord[]} the copies of one message, here and in the open threads */
+  copiesOf(seq) {
+    return this.#ownCopiesOf(seq).concat(...[...this.threads.values()].map(thread => thread.copiesOf(seq)))
+  }
+
+  /** @param {number} seq */
+  #ownCopiesOf(seq) {
+    return [this.find(seq), this.#beyond.find(message => message.seq === seq), this.quoted.get(seq)]
+      .flatMap(message => message ?? [])
+  }
+
   /** @param {number} seq */
   find(seq) {
-    const message = this.messages[this.#place(seq)]
+    const message = this.messages[placeOf(this.messages, seq)]
     return message?.seq === seq ? message : undefined
   }
 
@@ -127,7 +169,7 @@ export class Timeline {
     this.update(message.seq, known => newer(known, message))
     this.threads.get(message.thread ?? 0)?.add(message)
     if (!this.takes(message) || this.find(message.seq)) return
-    const place = this.#place(message.seq)
+    const place = placeOf(this.messages, message.seq)
     const isBefore = place === 0 && this.messages.length > 0 && this.hasOlder
     if (isBefore || (place === this.messages.length && this.hasNewer)) {
       this.#beyond = [...this.#beyond, message].slice(-MAX_BEYOND)
@@ -136,6 +178,7 @@ export class Timeline {
     this.messages.splice(place, 0, message)
     if (this.messages.length <= this.#limit) return
     this.messages.splice(0, MAX_MESSAGES / 2)
+    this.journal.noteAll()
     this.hasOlder = true
   }
 
@@ -144,16 +187,18 @@ export class Timeline {
    * @param {number} seq @param {(message: MessageRecord) => MessageRecord} change
    */
   update(seq, change) {
+    this.journal.note(seq)
     for (const thread of this.threads.values()) thread.update(seq, change)
     const quoted = this.quoted.get(seq)
     if (quoted) this.quoted.set(seq, change(quoted))
     this.#beyond = this.#beyond.map(message => (message.seq === seq ? change(message) : message))
-    const place = this.#place(seq)
+    const place = placeOf(this.messages, seq)
     if (this.messages[place]?.seq === seq) this.messages[place] = change(this.messages[place])
   }
 
   /** @param {number} now */
   expire(now) {
+    this.journal.noteAll()
     const due = this.all.filter(message => !message.deleted && hasExpired(message, now))
     for (const { seq } of due) this.update(seq, message => erased(message, now))
   }
@@ -162,6 +207,7 @@ export class Timeline {
   prepend(page, hasOlder) {
     const first = this.first?.seq ?? Infinity
     this.messages.unshift(...page.filter(({ seq }) => seq < first))
+    for (const { seq } of page) this.journal.note(seq)
     this.hasOlder = hasOlder
     this.#limit = Math.max(MAX_MESSAGES, this.messages.length + MAX_MESSAGES / 2)
     this.#addBeyond()
@@ -171,6 +217,7 @@ export class Timeline {
   append(page, hasNewer) {
     const last = this.last?.seq ?? 0
     this.messages.push(...page.filter(({ seq }) => seq > last))
+    for (const { seq } of page) this.journal.note(seq)
     this.hasNewer = hasNewer
     this.#addBeyond()
   }
@@ -185,8 +232,9 @@ export class Timeline {
    * @param {MessageRecord[]} page oldest first @param {number} seq @param {boolean} hasOlder
    */
   replace(page, seq, hasOlder) {
-    this.messages.splice(0, this.#place(seq + 1))
+    this.messages.splice(0, placeOf(this.messages, seq + 1))
     this.quoted.clear()
+    this.journal.noteAll()
     this.prepend(page, hasOlder)
   }
 
@@ -194,31 +242,18 @@ export class Timeline {
   reset() {
     if (!this.hasNewer) this.#beyond = this.messages.slice(-MAX_BEYOND)
     this.messages = []
+    this.journal.noteAll()
     this.hasOlder = this.hasNewer = true
   }
 
   /** @param {number} from @param {number} to both included */
   remove(from, to) {
+    this.journal.noteAll()
     for (const thread of this.threads.values()) thread.remove(from, to)
     if (from <= 1 && to >= (this.first?.seq ?? Infinity)) this.hasOlder = false
-    this.messages.splice(this.#place(from), this.#place(to + 1) - this.#place(from))
+    const start = placeOf(this.messages, from)
+    this.messages.splice(start, placeOf(this.messages, to + 1) - start)
     this.#beyond = this.#beyond.filter(({ seq }) => seq < from || seq > to)
     for (const seq of this.quoted.keys()) if (from <= seq && seq <= to) this.quoted.set(seq, null)
-  }
-
-  /**
-   * Where a message with this `seq` stands, or would stand.
-   * @param {number} seq
-   */
-  #place(seq) {
-    let low = 0
-    let high = this.messages.length
-    if (high === 0 || this.messages[high - 1].seq < seq) return high
-    while (low < high) {
-      const middle = (low + high) >> 1
-      if (this.messages[middle].seq < seq) low = middle + 1
-      else high = middle
-    }
-    return low
   }
 }

@@ -9,6 +9,7 @@ import { messageOf, milliseconds, textOf } from './message-view.js'
 import { asMessage, withOwnChange } from './own-changes.js'
 import { reading } from './reading.js'
 import { deliveryOf } from './receipts.js'
+import { TimelineView } from './timeline-view.js'
 
 /**
  * @typedef {import('./wire').MessageRecord} MessageRecord
@@ -20,6 +21,8 @@ export const FOREVER = 4_102_444_800
 
 /** What applications see of the state: immutable values, with people by name and what the user did already in them. */
 export class Views {
+  /** @type {Memo<TimelineView>} */
+  #timelines = new Memo()
   /** @type {Memo<Message>} */
   #messages = new Memo()
   /** @type {Memo<Message>} */
@@ -72,26 +75,40 @@ export class Views {
   }
 
   /** @param {string} conversation @param {number | undefined} seq */
-  #quoted(conversation, seq) {
+  quoted(conversation, seq) {
     const record = seq ? this.state.timelines.get(conversation)?.lookUp(seq) : undefined
     return record && this.isThere(record) ? record : undefined
   }
 
   /**
-   * Those that are loaded, then those that are on their way.
+   * Those that are loaded, then those that are on their way: with the events, and without them.
    * @param {string} conversation @param {number} [root] of an open thread
-   * @returns {(Message | import('../client').ConversationEvent)[]}
+   * @returns {Pick<import('../client').MessageListState, 'timeline' | 'messages'>}
    */
+  lists(conversation, root) {
+    const main = this.state.timelines.get(conversation)
+    const timeline = root ? main?.threads.get(root) : main
+    if (!timeline) return { timeline: [], messages: [] }
+    const view = this.#timelines.get(timeline, [], () => new TimelineView(this, conversation, timeline))
+    view.update(this.#pendingChanges(conversation))
+    const pending = timeline.hasNewer ? [] : this.#pendingMessages(conversation, timeline)
+    return { timeline: view.entries.concat(pending), messages: view.messages.concat(pending) }
+  }
+
+  /** @param {string} conversation @param {number} [root] of an open thread */
   timeline(conversation, root) {
-    const { timelines, hasThreads, now } = this.state
-    const timeline = root ? timelines.get(conversation)?.threads.get(root) : timelines.get(conversation)
-    if (!timeline) return []
-    const changes = this.#pendingChanges(conversation)
-    const stored = timeline.messages
-      .filter(record => this.isThere(record) || (hasThreads && leadsToReplies(record)))
-      .map(record => erased(record, now))
-      .map(record => (record.kind ? eventOf(record, this.people) : this.message(record, changes.get(record.seq))))
-    return timeline.hasNewer ? stored : [...stored, ...this.#pendingMessages(conversation, timeline)]
+    return this.lists(conversation, root).timeline
+  }
+
+  /**
+   * Returns what a timeline shows for a loaded message or event, if anything.
+   * @param {MessageRecord} held @param {import('./wire').Operation[]} [changes] not accepted yet
+   * @returns {Message | import('../client').ConversationEvent | undefined}
+   */
+  entry(held, changes) {
+    if (!this.isThere(held) && !(this.state.hasThreads && leadsToReplies(held))) return undefined
+    const record = erased(held, this.state.now)
+    return record.kind ? eventOf(record, this.people) : this.message(record, changes)
   }
 
   /**
@@ -125,7 +142,7 @@ export class Views {
       ? deliveryOf(conversation, record.seq, state.me, id => people.isDisabled(id)) : 'sent'
     const delivery = marked === 'read' && !isInMain(record) ? 'delivered' : marked
     const replies = this.#repliesOf(record)
-    const replyTo = this.#quote(this.#quoted(record.conversation_id, record.reply_to))
+    const replyTo = this.quote(this.quoted(record.conversation_id, record.reply_to))
     const soFar = state.growing.of(record)
     // The end of this answer will not come.
     const isCut = record.streaming && isCutOff(state, record.conversation_id)
@@ -144,11 +161,11 @@ export class Views {
    * What is answered, without what that answers.
    * @param {MessageRecord | undefined} record
    */
-  #quote(record) {
+  quote(record) {
     if (!record) return undefined
     const sender = this.people.get(record.sender_id)
     const mentioned = this.people.known(record.mentions)
-    return this.#quotes.get(record, [sender, ...mentioned], () =>
+    return this.#quotes.get(record, [sender, this.state.blocked.has(sender.id), ...mentioned], () =>
       messageOf(record, sender, this.state, { state: 'sent', mentioned }))
   }
 
@@ -174,7 +191,7 @@ export class Views {
       .flatMap(({ operation, error, progress = 0 }) => {
         const sender = this.people.get(this.state.me)
         const replyTo = shown.get(operation.target_id) ??
-          this.#quote(this.#quoted(conversation, operation.reply_to ?? operation.thread))
+          this.quote(this.quoted(conversation, operation.reply_to ?? operation.thread))
         const until = !error && slowedUntil > this.now() && slowedUntil + 1_000 * pause * ahead++
         const own = changes.get(operation.id) ?? []
         const message = this.#messages.get(operation, [sender, error, replyTo, progress, until, ...own], () => {
@@ -220,6 +237,7 @@ export class Views {
     const others = record.members.filter(member => member.user_id !== this.state.me)
     const peer = record.type === 'direct' && others[0] ? this.person(others[0].user_id) : null
     const names = record.name || peer ? [] : others.slice(0, 5).map(member => this.people.get(member.user_id).name)
+    const title = record.name ?? peer?.name ?? (names.join(', ') || `${this.people.get(this.state.me).name} (you)`)
     const told = record.last_message && this.isThere(record.last_message) ? this.message(record.last_message) : null
     const isLatest = (/** @type {Message} */ { error, sentAt }) => !error || sentAt > (told?.sentAt ?? 0)
     const last = this.#pendingMessages(id).filter(isLatest).at(-1) ?? told
@@ -227,7 +245,7 @@ export class Views {
     const blocked = peer !== null && this.state.blocked.has(peer.id)
     const choices = [...this.state.choices].filter(choice => choice.id === id)
     const level = this.state.user?.notify ?? 'all'
-    return this.#conversations.get(record, [peer, last, blocked, level, ...choices, ...names, '', ...typing], () => {
+    return this.#conversations.get(record, [peer, last, blocked, level, title, ...choices, '', ...typing], () => {
       const { muted_until, archived = false, pinned = false, notify = null } = Object.assign({}, record, ...choices)
       const counts = reading(record)
       const member = record.members.find(({ user_id }) => user_id === this.state.me)
@@ -238,7 +256,7 @@ export class Views {
       return {
         id,
         type: record.type,
-        title: record.name ?? peer?.name ?? (names.join(', ') || `${this.people.get(this.state.me).name} (you)`),
+        title,
         avatar: record.avatar ?? peer?.avatar ?? null,
         peer,
         lastMessage: last,
