@@ -274,6 +274,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/journal.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/journal.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/lane.js"
         };
         return (struct web_file){"Clients/JavaScript/client/lane.js", bytes, sizeof bytes};
@@ -556,6 +562,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/sorted.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/sorted.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Clients/JavaScript/client/standing.js"
         };
         return (struct web_file){"Clients/JavaScript/client/standing.js", bytes, sizeof bytes};
@@ -607,6 +619,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Clients/JavaScript/client/thread.js"
         };
         return (struct web_file){"Clients/JavaScript/client/thread.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Clients/JavaScript/client/timeline-view.js"
+        };
+        return (struct web_file){"Clients/JavaScript/client/timeline-view.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -1954,6 +1972,12 @@ struct web_file web_file(size_t number) {
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
+#embed "../../Web/chat/scheduled/pause.js"
+        };
+        return (struct web_file){"Web/chat/scheduled/pause.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
 #embed "../../Web/chat/scheduled/remind.js"
         };
         return (struct web_file){"Web/chat/scheduled/remind.js", bytes, sizeof bytes};
@@ -1981,6 +2005,12 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/scheduled/times.js"
         };
         return (struct web_file){"Web/chat/scheduled/times.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/scheduled/unfinished.js"
+        };
+        return (struct web_file){"Web/chat/scheduled/unfinished.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {
@@ -2659,6 +2689,42 @@ struct web_file web_file(size_t number) {
 #embed "../../Web/chat/thrown-out.js"
         };
         return (struct web_file){"Web/chat/thrown-out.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/unsent/follow.js"
+        };
+        return (struct web_file){"Web/chat/unsent/follow.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/unsent/former-user.js"
+        };
+        return (struct web_file){"Web/chat/unsent/former-user.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/unsent/in-chat.js"
+        };
+        return (struct web_file){"Web/chat/unsent/in-chat.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/unsent/persist.js"
+        };
+        return (struct web_file){"Web/chat/unsent/persist.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/unsent/question.js"
+        };
+        return (struct web_file){"Web/chat/unsent/question.js", bytes, sizeof bytes};
+    }
+    if (number-- == 0) {
+        static const unsigned char bytes[] = {
+#embed "../../Web/chat/unsent/switch-accounts.js"
+        };
+        return (struct web_file){"Web/chat/unsent/switch-accounts.js", bytes, sizeof bytes};
     }
     if (number-- == 0) {
         static const unsigned char bytes[] = {

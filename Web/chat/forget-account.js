@@ -5,6 +5,12 @@ import { inTab, keep, onDevice, own } from './storage.js'
 
 /** The key of the id of the user whose drafts and other data this browser keeps. */
 const OWNER = own('roost.drafts.owner')
+/** The key of that user's username, by which the sign-in page warns that somebody else would delete their drafts. */
+export const OWNER_NAME = own('roost.drafts.owner-name')
+/** This key is set while the client's store has something unsent. */
+export const WAITING = own('roost.waiting')
+/** The name of a channel on which tabs ask each other what is unsent, and of a lock by which they are counted. */
+export const TABS = own('roost-tabs')
 /** The key of what `sign-on-again.js` knows of the current single sign-on. */
 export const SIGN_ON = own('roost.sign-on')
 /** These keys tell of the user. The others are the device's preferences, or public. */
@@ -34,7 +40,7 @@ async function forgetLater() {
  */
 export function forgetAccount(reason) {
   const keepsDrafts = reason === 'revoked'
-  if (!keepsDrafts) onDevice.removeItem(OWNER)
+  if (!keepsDrafts) for (const key of [OWNER, OWNER_NAME, WAITING]) onDevice.removeItem(key)
   for (const key of [SIGN_ON, ...KEYS.map(own)]) onDevice.removeItem(key)
   for (const key of TAB_KEYS) inTab.removeItem(own(key))
   forgetUnreadMarks()

@@ -5,7 +5,7 @@ import './groups/open-groups.js'
 import './sidebar/connection-notice.js'
 import './sidebar/conversation-list.js'
 import './some-people.js'
-import { dropDraft } from './chat/drafts.js'
+import { SCHEDULED_EDIT, draftKeys, dropDraft } from './chat/drafts.js'
 import { preload, show, withModule } from './dialogs/show.js'
 import { floatIn, listen } from './dom.js'
 import { claimStorage, PICTURES_OWNER } from './forget-account.js'
@@ -41,8 +41,9 @@ export function showMessenger(frame, route, signal) {
     roost.on('gone', ({ conversationId, to }) => to === Number.MAX_SAFE_INTEGER && dropDraft(conversationId)))
   const showCall = () => withModule('../calls/window', module => module.showCall(frame, signal))
   signal.addEventListener('abort', roost.subscribe(state => state.call && showCall()))
+  const hasScheduledEdit = draftKeys().some(key => key.startsWith(SCHEDULED_EDIT))
   signal.addEventListener('abort', roost.conversations().subscribe(({ items }) => {
-    const hasLater = items.some(({ type, scheduled }) => type === 'self' || scheduled)
+    const hasLater = hasScheduledEdit || items.some(({ type, scheduled }) => type === 'self' || scheduled)
     if (hasLater) withModule('../later/marks', marks => marks.follow(frame, signal))
   }))
   frame.addEventListener('click', ({ target }) => {

@@ -9,6 +9,7 @@ import { inTab } from './storage.js'
 import { SETTING_UP, currentTeam } from './team/current.js'
 import { browserName } from './text/browser-name.js'
 import { endReason, wasThrownOut } from './thrown-out.js'
+import { warningFor, whoWouldLose } from './unsent/former-user.js'
 
 /**
  * The link in the address, and where it leads or why that is not known. The group of a sign-up link is null.
@@ -60,7 +61,10 @@ export class SignIn extends HTMLElement {
 
   async show(hasExpired = this.#hasExpired) {
     this.#hasExpired = hasExpired
-    const [ways, invite] = await Promise.all([admission(), this.readInvite()])
+    const [ways, invite, former] = await Promise.all([admission(), this.readInvite(), whoWouldLose()])
+    // Nobody knows yet whom an identity provider will sign in, so this is the only warning on that way.
+    write(this.#parts.unsent, former ? warningFor(former) : '')
+    this.#parts.unsent.hidden = !former
     const { passwords = true, registration, issuers } = ways
     const { code, group, error } = invite
     const hasProvider = issuers?.some(({ login }) => login)
@@ -169,6 +173,7 @@ export class SignIn extends HTMLElement {
     // Password managers offer to save only what is in a password field.
     this.#reveal(false)
     try {
+      if (!await this.#maySwitchTo(username.value.trim())) return this.#focus()
       if (!await this.#enter(username.value.trim(), password.value)) return this.#take('login')
       this.#finish()
     } catch (error) {
@@ -177,6 +182,15 @@ export class SignIn extends HTMLElement {
     } finally {
       this.#parts.submit.disabled = false
     }
+  }
+
+  /** @param {string} username */
+  async #maySwitchTo(username) {
+    const former = await whoWouldLose(username)
+    if (!former) return true
+    const { askToSwitch } = await import('./unsent/switch-accounts.js')
+      .catch(() => Promise.reject({ code: 'unreachable' }))
+    return askToSwitch(this, former)
   }
 
   #finish() {

@@ -19,7 +19,7 @@ export class SomePeople extends Teaser {
     const others = page.items.filter(({ id }) => id !== roost.me?.id)
     const rows = others.slice(0, SHOWN).map(person => personRow(person, handleOf(person),
       element('button', { type: 'button', onclick: () => routeOf(this).go(addressFor(person)) }, t('Write'))))
-    this.show(t('People'), rows, page.cursor || others.length > SHOWN ? 'people' : null)
+    this.show(t('People'), rows, page.cursor || page.incomplete || others.length > SHOWN ? 'people' : null)
   }
 }
 

@@ -3,9 +3,10 @@ import { show } from '../dialogs/show.js'
 import { attempt } from '../errors.js'
 import { t } from '../language.js'
 import { openMenu } from '../menu.js'
-import { hasLevel } from '../rights.js'
+import { conversationWith, hasLevel } from '../rights.js'
 import { roost } from '../roost.js'
 import { routeOf, threadOf } from '../route.js'
+import { unsentWarning } from '../unsent/in-chat.js'
 import { dismissMentions, markUnread, markedUnread, passedMentions } from './unread-marks.js'
 
 const HOUR = 3_600_000
@@ -49,7 +50,9 @@ async function clear(list, id) {
   if (answer) await attempt(list.clear(id).then(() => dismissMentions(id)))
 }
 
-export async function block({ id, name }) {
-  const answer = await ask(t('Block {name}? Their messages will not reach you any more.', { name }), [t('Block')])
+export async function block(person) {
+  const { id, name } = person
+  const question = t('Block {name}? Their messages will not reach you any more.', { name })
+  const answer = await ask(question, [t('Block')], unsentWarning(conversationWith(person)))
   if (answer) await attempt(roost.block(id))
 }

@@ -5,7 +5,9 @@ import { keep, onDevice, own } from '../storage.js'
 const KEY = own('roost-draft-')
 /** The keys of unfinished edits begin with this. They are forgotten together with the drafts. */
 export const EDIT_KEY = own('roost-edit-')
-/** Of so many drafts the reply and the files are kept. The one that was left alone the longest goes first. */
+/** The drafts with the new texts of scheduled messages have this before the message's id. */
+export const SCHEDULED_EDIT = 'scheduled:'
+/** With more drafts, the oldest without files loses its quote and preview. Only the browser's quota limits files. */
 const MAX_EXTRAS = 50
 /** Larger files are kept only until the page is closed: the browser would have to copy them. */
 const MAX_STORED_BYTES = 100e6
@@ -24,15 +26,16 @@ otherTabs.onmessage = ({ data: [id, kept] }) => {
   if (kept) extras.set(id, kept)
 }
 
-// A reload for a new version of the page would lose the files that are too large to be stored.
-listen(globalThis, 'roost-update', event => {
+// A reload would lose the files that are too large to be stored, so the browser asks first, and an update waits.
+listen(globalThis, 'beforeunload', event => {
   if ([...extras.values()].some(({ files }) => files.some(({ size }) => size > MAX_STORED_BYTES))) event.preventDefault()
 })
 
-/** Calls the listener with the conversation whose draft another tab has changed, or sent. Returns what ends that. */
+/** Calls the listener with the conversation whose draft has changed outside its field. Returns what ends that. */
 export const followDrafts = listener => [
   listen(window, 'storage', ({ key }) => key?.startsWith(KEY) && listener(key.slice(KEY.length))),
   listen(otherTabs, 'message', ({ data: [id] }) => listener(id)),
+  listen(window, 'roost-draft', ({ detail }) => listener(detail)),
 ]
 
 export async function loadDrafts() {
@@ -44,12 +47,18 @@ export async function loadDrafts() {
 export const draftOf = conversationId =>
   ({ text: onDevice.getItem(KEY + conversationId) ?? '', ...NO_EXTRAS, ...extras.get(conversationId) })
 
+/** @param {string} prefix */
+const storedWith = prefix =>
+  Object.keys(onDevice).filter(key => key.startsWith(prefix)).map(key => key.slice(prefix.length))
+
+const withContent = () => [...new Set([...storedWith(KEY), ...extras.keys()])]
+  .filter(key => draftOf(key).text.trim() || draftOf(key).files.length)
+
+/** The keys of the drafts that have text or files, and of the chats and threads with an unfinished edit. */
+export const draftKeys = () => [...withContent(), ...storedWith(EDIT_KEY)]
+
 /** The keys of the threads whose drafts have text or files. */
-export function threadsWithDrafts() {
-  const written = Object.keys(onDevice).filter(key => key.startsWith(KEY)).map(key => key.slice(KEY.length))
-  return [...written, ...extras.keys()]
-    .filter(key => key.includes('/') && (draftOf(key).text.trim() || draftOf(key).files.length))
-}
+export const threadsWithDrafts = () => withContent().filter(key => key.includes('/'))
 
 /**
  * Changes some of `text`, `replyTo`, `files`, `asFiles`, `alsoInMain`, `link`, which holds a link's preview, and
@@ -72,7 +81,8 @@ function keepExtras(id, kept) {
   otherTabs.postMessage([id, !isEmpty && kept])
   const files = kept.files.filter(({ size }) => size <= MAX_STORED_BYTES)
   store.write([['drafts', id, isEmpty ? null : { ...kept, files }]]).catch(() => {})
-  if (extras.size > MAX_EXTRAS) keepExtras(extras.keys().next().value, NO_EXTRAS)
+  const [oldest] = [...extras].find(([other, { files }]) => other !== id && !files.length) ?? []
+  if (extras.size > MAX_EXTRAS && oldest) keepExtras(oldest, NO_EXTRAS)
 }
 
 export const dropDraft = conversationId => keepDraft(conversationId, { text: '', ...NO_EXTRAS })

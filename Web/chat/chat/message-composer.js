@@ -122,7 +122,7 @@ export class MessageComposer extends Follower {
     this.#parts.slow.parentElement.hidden = !slowSeconds || !canSend || leads(this.#chat.conversation)
     write(this.#parts.slow, slowSeconds ? slowMode(slowSeconds) : '')
     if (this.#chat.conversation.scheduled || this.querySelector('.scheduled')) {
-      withModule('../scheduled/line', ({ draw }) => draw(this, this.#chat?.conversation.scheduled))
+      withModule('../scheduled/line', ({ draw }) => draw(this, this.#chat?.conversation))
     }
   }
 

@@ -7,7 +7,7 @@ import { t } from '../language.js'
 import { withOutsiders } from '../mentions/outsiders.js'
 import { note } from '../notes.js'
 import { roost } from '../roost.js'
-import { EVERYBODY, mentionsIn, withQuoted } from '../text/mentions.js'
+import { EVERYBODY, MAX_MENTIONS, allNamedIn, mentionsIn, withQuoted } from '../text/mentions.js'
 import { UnstartedChat } from './unstarted-chat.js'
 
 /**
@@ -59,12 +59,16 @@ export async function learnPeople(chat, text, patienceMs) {
 }
 
 /**
- * Returns everybody whom a text may name, in the chat and outside it.
+ * Returns everybody whom a text may name, in the chat and outside it. If it names too many, the user is told.
  * @param {Chat} chat @param {string} text
  */
 export async function peopleFor(chat, text) {
   await learnPeople(chat, text, MEMBERS_PATIENCE_MS)
-  return withOutsiders(text, peopleIn(chat))
+  const people = withOutsiders(text, peopleIn(chat))
+  if (/[@＠]/.test(text) && allNamedIn(text, people).length > MAX_MENTIONS) {
+    note(t('Only the first {count} people are mentioned. Name the others in another message.', { count: MAX_MENTIONS }))
+  }
+  return people
 }
 
 /**

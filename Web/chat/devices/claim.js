@@ -7,6 +7,7 @@ import { note } from '../notes.js'
 import { roost } from '../roost.js'
 import { insteadOfSignIn, showStep, step, wayOut } from '../step.js'
 import { FILES, onDevice } from '../storage.js'
+import { warningFor, whoWouldLose } from '../unsent/former-user.js'
 import { digitsToCompare } from './digits.js'
 
 /**
@@ -72,8 +73,9 @@ export async function linkThisDevice(signIn, code = '') {
      */
     async function wait(claim, replaced) {
       try {
-        const other = await claim.replaces()
-        if (other && other !== replaced) return askToReplace(claim, other)
+        const signedIn = await claim.replaces()
+        const other = signedIn ?? await whoWouldLose(claim.username)
+        if (other && other !== replaced) return askToReplace(claim, other, Boolean(signedIn))
         showStep(place, element('div', { className: 'step' }, aboutClaim(claim),
           element('p', { role: 'status' }, t('Waiting for the approval…')), wayOut(cancel)))
         if (!replaced) await new Promise(resolve => setTimeout(resolve, MIN_SHOWN_MS))
@@ -88,13 +90,13 @@ export async function linkThisDevice(signIn, code = '') {
       note(t('You are signed in as {name}.', { name: claim.username }))
     }
 
-    /** @param {LinkClaim} claim @param {string} name */
-    function askToReplace(claim, name) {
-      const warning =
+    /** @param {LinkClaim} claim @param {string} name @param {boolean} isSignedIn */
+    function askToReplace(claim, name, isSignedIn) {
+      const warning = !isSignedIn ? warningFor(name) :
         t('{name} is signed in here. Going on signs them out, and deletes their drafts and unsent messages.', { name })
       const form = step([aboutClaim(claim), element('p', { className: 'warning' }, warning)],
         t('Switch accounts'), () => wait(claim, name), 'link')
-      form.append(wayOut(cancel, t('Stay signed in as {name}', { name })))
+      form.append(wayOut(cancel, isSignedIn ? t('Stay signed in as {name}', { name }) : t('Cancel')))
       showStep(place, form)
     }
   })

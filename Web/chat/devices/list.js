@@ -7,6 +7,7 @@ import { locale, t } from '../language.js'
 import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
 import { day, lastSeen } from '../text/time.js'
+import { mayDropUnsent } from '../unsent/question.js'
 import { nameOfDevice } from './name.js'
 
 /** @typedef {import('/client.js').Device} Device */
@@ -60,7 +61,10 @@ export async function deviceList() {
       new Intl.ListFormat(locale).format(names))
     const name = nameOfDevice(device)
     const question = device.signedIn ? t('Sign out {name}?', { name }) : t('Remove {name}?', { name })
-    if (!await ask(question, [actionFor(device)], names.length ? linked : '')) return
+    const warning = element('p', {}, t('Its drafts and unsent messages are deleted.'))
+    if (!await ask(question, [actionFor(device)], warning, names.length ? linked : '')) return
+    const endsHere = linked.control.checked && linkedThrough(device, latest).some(({ current }) => current)
+    if (endsHere && !await mayDropUnsent(t('Sign out anyway'))) return
     await attempt(roost.removeDevice(device.id, { linked: linked.control.checked }).then(load))
   }
 }

@@ -12,6 +12,7 @@ import { SHORTEST_PASSWORD } from '../sign-in.js'
 import { isSoundOn, switchSound } from '../sound.js'
 import { ResetLinks } from '../team/reset-links.js'
 import { expectSession } from '../thrown-out.js'
+import { mayDropUnsent } from '../unsent/question.js'
 import { field, form, option, section } from './dialog.js'
 import { show as showDialog } from './show.js'
 
@@ -33,7 +34,7 @@ export function show() {
     section(t('Agents'), () => showDialog('../programs/agents')),
     ...isLocal ? [change, factor, section(t('Delete account'), deletion)] : [],
     resetLinks, installButton(),
-    element('button', { type: 'button', onclick: () => leave(logout) }, t('Sign out')))
+    element('button', { type: 'button', onclick: () => leave(t('Sign out anyway'), logout) }, t('Sign out')))
 }
 
 /** The browser asks once, and keeps the answer. */
@@ -99,7 +100,7 @@ async function deletion() {
     name: 'password', type: 'password', required: true, autocomplete: 'current-password',
   }) : ''
   const messages = option(t('Also delete all my messages, for everyone'), { name: 'messages' })
-  const end = (/** @type {Values} */ values) => leave(async () => {
+  const end = (/** @type {Values} */ values) => leave(t('Delete my account'), async () => {
     await roost.deleteAccount(values.password, { messages: values.messages ? 'remove' : 'keep', code: values.code })
     noteAfterReload(t('Your account has been deleted'))
   })
@@ -107,8 +108,9 @@ async function deletion() {
   return form({ className: 'final' }, [warning, messages, password, code], t('Delete my account'), end)
 }
 
-/** @param {() => Promise<unknown>} end */
-async function leave(end) {
+/** @param {string} action confirms it if something is unsent @param {() => Promise<unknown>} end */
+async function leave(action, end) {
+  if (!await mayDropUnsent(action)) return
   // First, because every tab reloads as soon as the session has ended.
   expectSession(false)
   if (!await attempt(end().then(() => true), 'password')) return expectSession(true)

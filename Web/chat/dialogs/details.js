@@ -15,6 +15,7 @@ import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
 import { richText } from '../text/rich-text.js'
 import { handleOf, howMany, leads, mayRestrict, nameOf } from '../text/summary.js'
+import { unsentWarning } from '../unsent/in-chat.js'
 import { byName, durations, field, form, openDialog, section, select, wideButton } from './dialog.js'
 import { photoButton } from './photo-button.js'
 import { show as showDialog } from './show.js'
@@ -192,7 +193,8 @@ async function remove(chat, { id, name }) {
 }
 
 async function leave(chat) {
-  if (!await ask(t('Leave {chat}?', { chat: chat.conversation.title }), [t('Leave')])) return
+  const question = t('Leave {chat}?', { chat: chat.conversation.title })
+  if (!await ask(question, [t('Leave')], unsentWarning(chat.conversation))) return
   if (!await attempt(chat.leave().then(() => true))) return
   const route = routeOf()
   route.go(route.isFixed ? route.open : null)

@@ -8,6 +8,8 @@ import { roost } from '../roost.js'
 
 /** @typedef {HTMLInputElement | HTMLTextAreaElement} Field */
 
+/** The `returnValue` of a dialog whose text the user has agreed to discard. */
+export const DISCARDED = 'discarded'
 /** Searches, passwords and codes are not worth a question, and neither is a field that says so. */
 const EXEMPT = '[type=search], [type=password], [autocomplete$=password], [autocomplete=one-time-code], ' +
   '[data-unguarded], [data-unguarded] *'
@@ -25,6 +27,12 @@ const fieldsIn = place => [.../** @type {NodeListOf<Field>} */ (place.querySelec
  */
 export const hasUnsaved = place => fieldsIn(place)
   .some(field => field.value.trim() && savedValues.has(field) && savedValues.get(field) !== field.value)
+
+/**
+ * For a field that opens with text which was typed earlier.
+ * @param {Field} field @param {string} savedValue
+ */
+export const setSavedValue = (field, savedValue) => savedValues.set(field, savedValue)
 
 /**
  * Call this when a form is submitted, and its result once that has succeeded. What is typed in between stays unsaved.
@@ -81,6 +89,6 @@ export function guardUnsaved(dialog) {
     const isDiscarded = await ask(t('Discard what you have typed?'), [t('Discard')])
     dialog.closedBy = closedBy
     isAsking = false
-    if (isDiscarded) dialog.close()
+    if (isDiscarded) dialog.close(DISCARDED)
   }
 }

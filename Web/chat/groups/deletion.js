@@ -3,6 +3,7 @@ import { element } from '../dom.js'
 import { t } from '../language.js'
 import { step } from '../step.js'
 import { fold } from '../text/names.js'
+import { unsentWarning } from '../unsent/in-chat.js'
 
 /** @param {string} name @returns {string} the name without the differences that a reader cannot see */
 const typable = name => fold(name).replace(/[\s\p{Cf}\p{Variation_Selector}]/gu, '')
@@ -15,6 +16,7 @@ export function deletion(chat) {
   const { title } = chat.conversation
   const form = step([
     element('p', {}, t('All its messages and files are deleted, for everyone. Nobody can bring them back.')),
+    unsentWarning(chat.conversation),
     field(t('Type “{chat}” to confirm', { chat: title }), { name: 'title', required: true, autocomplete: 'off' }),
   ], t('Delete group'), values => {
     if (typable(values.title) !== typable(title)) throw new Error(t('That is not the name of this group.'))

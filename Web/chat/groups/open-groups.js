@@ -15,7 +15,7 @@ export class OpenGroups extends Teaser {
   /** @override */
   async load() {
     const page = await roost.directory({ limit: SHOWN }).catch(() => null)
-    if (page) this.show(t('Open groups'), page.items.map(groupRow), page.cursor && 'directory')
+    if (page) this.show(t('Open groups'), page.items.map(groupRow), page.cursor || page.incomplete ? 'directory' : null)
   }
 }
 

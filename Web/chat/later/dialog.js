@@ -7,8 +7,9 @@ import { asTimePasses } from '../new-day.js'
 import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
 import { savedIn } from '../saved/note.js'
+import { isPaused } from '../scheduled/pause.js'
 import { ScheduledRow } from '../scheduled/row.js'
-import { MAX_NOTES, onePerMessage } from './entries.js'
+import { onePerMessage } from './entries.js'
 import { SavedRow } from './saved-row.js'
 import { later } from './state.js'
 
@@ -34,7 +35,7 @@ export function show(wanted) {
 }
 
 /** @param {Entry} entry */
-const hasFailed = entry => 'error' in entry && Boolean(entry.error)
+const isStuck = entry => 'error' in entry && (Boolean(entry.error) || isPaused(entry))
 
 class LaterList extends Follower {
   /** @type {Record<Tab, HTMLElement>} */
@@ -87,7 +88,7 @@ class LaterList extends Follower {
   }
 
   /**
-   * Failed messages come first, and then those of the open chat.
+   * Failed and paused messages come first, and then those of the open chat.
    * @returns {Record<Tab, Entry[]>}
    */
   #entries() {
@@ -99,9 +100,9 @@ class LaterList extends Follower {
       Boolean(savedIn(item)) || roost.conversations().get(item.conversationId)?.type === 'self'
     return {
       saved: onePerMessage(notes.filter(note => !note.isReminder)),
-      reminders: [...new Set([...all.filter(hasFailed).filter(isReminder),
+      reminders: [...new Set([...all.filter(isStuck).filter(isReminder),
         ...onePerMessage(notes.filter(note => note.isReminder)), ...all.filter(isReminder)])],
-      scheduled: [...new Set([...all.filter(hasFailed), ...here, ...all])].filter(item => !isReminder(item)),
+      scheduled: [...new Set([...all.filter(isStuck), ...here, ...all])].filter(item => !isReminder(item)),
     }
   }
 
@@ -112,7 +113,7 @@ class LaterList extends Follower {
     /** @type {Tab[]} */
     const order = !this.#wanted ? ['saved', 'reminders', 'scheduled']
       : isInNotes ? ['reminders', 'scheduled'] : ['scheduled', 'reminders']
-    return order.find(name => entries[name].some(hasFailed)) ?? order.find(name => entries[name].length) ?? order[0]
+    return order.find(name => entries[name].some(isStuck)) ?? order.find(name => entries[name].length) ?? order[0]
   }
 
   #draw() {
@@ -120,10 +121,11 @@ class LaterList extends Follower {
     const chosen = this.#chosen ?? this.#firstTab(entries)
     for (const name of /** @type {Tab[]} */ (Object.keys(entries))) {
       const tab = this.#tabs[name]
-      const failed = entries[name].filter(hasFailed).length
+      const failed = entries[name].filter(isStuck).length
       tab.ariaPressed = String(name === chosen)
       tab.title = failed ? t('{count} not sent', { count: failed }) : ''
-      write(tab.lastChild, entries[name].length ? ` ${entries[name].length.toLocaleString(locale)}` : '')
+      const more = name !== 'scheduled' && later().hasOlderNotes ? '+' : ''
+      write(tab.lastChild, entries[name].length ? ` ${entries[name].length.toLocaleString(locale)}${more}` : '')
     }
     const hadFocus = this.matches(':focus-within')
     // A reminder keeps its id when it comes, but needs another kind of row from then on.
@@ -141,11 +143,11 @@ const makeRow = ({ entry }) =>
 
 /** @param {Tab} tab @param {boolean} hasRows */
 function remark(tab, hasRows) {
-  const { problem, scheduled, notes, hasAsked } = later()
+  const { problem, scheduled, hasOlderNotes, hasAsked } = later()
   if (roost.status !== 'online') return t('No connection. This list may be out of date.')
   if (problem) return explain(problem)
   if (tab !== 'saved' && scheduled.incomplete) return explain({ code: 'unavailable' })
-  if (tab === 'saved' && notes.length >= MAX_NOTES) return t('Older ones are in your notes to yourself.')
+  if (tab !== 'scheduled' && hasOlderNotes) return t('Older ones are in your notes to yourself.')
   if (hasRows || !hasAsked) return ''
   return {
     saved: t('Choose “Save for later” in the menu of a message.'),

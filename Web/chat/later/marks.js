@@ -3,6 +3,8 @@ import { t } from '../language.js'
 import { note } from '../notes.js'
 import { roost } from '../roost.js'
 import { savedIn } from '../saved/note.js'
+import { dueAtOf, isPaused } from '../scheduled/pause.js'
+import { tendEdits } from '../scheduled/unfinished.js'
 import { dueTime } from '../scheduled/words.js'
 import { later } from './state.js'
 
@@ -19,7 +21,7 @@ export function follow(frame, signal) {
   if (signal.aborted || followed.has(frame)) return
   followed.add(frame)
   const drawAll = () => frame.querySelectorAll('roost-message').forEach(drawMarks)
-  const stops = [later().follow(drawAll), callAttention(frame), () => followed.delete(frame)]
+  const stops = [later().follow(drawAll), callAttention(frame), followPauses(frame), () => followed.delete(frame)]
   signal.addEventListener('abort', () => stops.forEach(stop => stop()))
   drawAll()
 }
@@ -46,7 +48,7 @@ export function drawMarks(shown) {
   if (!message) return
   const reminder = !message.deleted && later().reminderOf(message)
   drawMark(shown, 'save', !message.deleted && isSaved(message) ? t('Saved for later') : '')
-  drawMark(shown, 'bell', reminder ? `${t('Reminder')}: ${dueTime(reminder.at, roost.now())}` : '')
+  drawMark(shown, 'bell', reminder ? `${t('Reminder')}: ${dueTime(dueAtOf(reminder), roost.now())}` : '')
 }
 
 /** @param {Element} shown @param {string} name of the icon @param {string} label An empty one removes the mark. */
@@ -64,9 +66,7 @@ function drawMark(shown, name, label) {
  * @param {HTMLElement} frame @returns {() => void} what ends that
  */
 function callAttention(frame) {
-  const line = element('button', { type: 'button', className: 'later-failed' },
-    icon('failed'), t('A scheduled message was not sent'))
-  line.dataset.show = '../later/dialog'
+  const line = lineToLater(t('A scheduled message was not sent'))
   let known = 0
   return roost.conversations().subscribe(({ items }) => {
     const count = items.reduce((sum, { scheduled }) => sum + (scheduled?.failed ?? 0), 0)
@@ -75,4 +75,27 @@ function callAttention(frame) {
     if (count > known) note(t('A scheduled message was not sent'))
     known = count
   })
+}
+
+/**
+ * Another line stays for as long as a scheduled message is paused, whichever device was editing it.
+ * @param {HTMLElement} frame @returns {() => void} what ends that
+ */
+function followPauses(frame) {
+  const line = lineToLater(t('A scheduled message is paused'))
+  const draw = () => {
+    if (!later().scheduled.some(isPaused)) line.remove()
+    else if (!line.isConnected) frame.querySelector('#sidebar > search')?.after(line)
+    frame.querySelectorAll('roost-composer:has(.scheduled)').forEach((/** @type {any} */ composer) => composer.draw())
+    tendEdits(later().scheduled)
+  }
+  later().restored.then(draw)
+  return later().follow(draw)
+}
+
+/** @param {string} text */
+function lineToLater(text) {
+  const line = element('button', { type: 'button', className: 'later-failed' }, icon('failed'), text)
+  line.dataset.show = '../later/dialog'
+  return line
 }

@@ -3,7 +3,7 @@ import { roost } from '../roost.js'
 import { savedIn } from '../saved/note.js'
 import { MAX_DELAY_MS, fetchOriginal } from '../saved/originals.js'
 import { wordsReady } from '../text/summary.js'
-import { MAX_NOTES, keyOf, noteIn, seqsAfter } from './entries.js'
+import { MAX_NOTES, MAX_SCANNED, keyOf, noteIn, seqsAfter } from './entries.js'
 import { readStored, writeStored } from './stored.js'
 
 /**
@@ -36,6 +36,8 @@ const notesChat = () => roost.conversations().items.find(({ type }) => type === 
 class Later {
   /** @type {Note[]} The newest comes first. */
   notes = []
+  /** Whether the notes to oneself may have more than `notes`, because a limit was reached. */
+  hasOlderNotes = false
   /** @type {import('/client.js').ScheduledMessages} */
   scheduled = []
   /** @type {unknown} Why the last update has failed. */
@@ -148,6 +150,7 @@ class Later {
     if (!stored) return
     await Promise.allSettled(stored.originals.map(wordsReady))
     this.notes = stored.notes
+    this.hasOlderNotes = stored.hasOlderNotes ?? stored.notes.length >= MAX_NOTES
     this.scheduled = stored.scheduled
     this.#checkedTo = stored.checkedTo
     this.#originals = new Map(stored.originals.map(original => [keyOf(original), original]))
@@ -189,8 +192,9 @@ class Later {
     const found = messages.flatMap(noteIn)
     const isReplaced = (/** @type {Note} */ note) => note.seq ? seqs.has(note.seq)
       : refused.includes(note) || found.some(each => !each.isReminder && keyOf(each.place) === keyOf(note.place))
-    this.notes = [...this.notes.filter(note => !isReplaced(note)), ...found]
-      .sort((one, other) => other.sentAt - one.sentAt).slice(0, MAX_NOTES)
+    const all = [...this.notes.filter(note => !isReplaced(note)), ...found]
+    this.notes = all.sort((one, other) => other.sentAt - one.sentAt).slice(0, MAX_NOTES)
+    this.hasOlderNotes ||= all.length > MAX_NOTES || last - Math.max(this.#checkedTo, chat.clearedTo) > MAX_SCANNED
     this.#checkedTo = Math.max(this.#checkedTo, last)
     return true
   }
@@ -275,7 +279,8 @@ class Later {
     if (!this.isCurrent || !this.#userId || roost.status === 'signedOut') return
     this.#prune()
     const originals = [...this.#originals.values()].flatMap(original => original ?? [])
-    writeStored(this.#userId, { checkedTo: this.#checkedTo, notes: this.notes, originals, scheduled: this.scheduled })
+    const { notes, hasOlderNotes, scheduled } = this
+    writeStored(this.#userId, { checkedTo: this.#checkedTo, notes, hasOlderNotes, originals, scheduled })
     for (const listener of this.#listeners) listener()
   }
 }

@@ -6,6 +6,7 @@ import { fitting, keyOf } from './entries.js'
  * @typedef {object} Stored What a device keeps of Later, so that it opens without a connection.
  * @property {number} checkedTo The seq up to which the notes to oneself have been looked through.
  * @property {import('./entries.js').Note[]} notes
+ * @property {boolean} [hasOlderNotes]
  * @property {Message[]} originals
  * @property {import('/client.js').ScheduledMessage[]} scheduled
  */
@@ -23,7 +24,7 @@ export async function readStored(userId) {
  * Errors are ignored, because the nodes have everything.
  * @param {string} userId @param {Stored} state
  */
-export function writeStored(userId, { checkedTo, notes, originals, scheduled }) {
+export function writeStored(userId, { checkedTo, notes, hasOlderNotes, originals, scheduled }) {
   const newest = [...new Set(notes.map(({ place }) => keyOf(place)))]
   const ranks = new Map(newest.map((key, index) => [key, index]))
   const rank = (/** @type {Message} */ message) => ranks.get(keyOf(message)) ?? -1
@@ -31,6 +32,7 @@ export function writeStored(userId, { checkedTo, notes, originals, scheduled }) 
   const json = JSON.stringify({
     checkedTo,
     notes,
+    hasOlderNotes,
     originals: fitting(ordered.map(withoutQuote), MAX_CHARACTERS),
     scheduled: fitting(scheduled.map(withoutQuote), MAX_CHARACTERS),
   })

@@ -1,13 +1,12 @@
 import { roost } from '../roost.js'
-import { longerNamesIn } from '../text/mentions.js'
+import { MAX_MENTIONS, longerNamesIn } from '../text/mentions.js'
 
 /** @typedef {import('../text/mentions.js').Named} Named */
 
-/** Only this many mentions of a text are checked. */
-const MAX_SEARCHES = 5
+/** A node gives no more. */
 const MAX_FOUND = 50
 /** The most searches that are remembered. When there are more, the one that was needed longest ago is forgotten. */
-const MAX_REMEMBERED = 100
+const MAX_REMEMBERED = 200
 const FRESH_MS = 300_000
 /** A search that has failed is not repeated sooner than this. */
 const RETRY_MS = 5000
@@ -18,20 +17,31 @@ const searches = new Map()
 /** @param {string} query */
 const keyOf = query => `${roost.me?.id} ${query}`
 
+/** @param {string} query */
+const foundBy = query => searches.get(keyOf(query))?.found ?? []
+
 /**
  * Searches for the people outside a chat whom a text may name, so that `@Ann Lee` does not reach the member `ann`.
  * This happens while the text is typed, because a message must not wait for the network.
  * @param {string} text @param {Named[]} people who can be mentioned in the chat
  */
-export const learnOutsiders = (text, people) =>
-  Promise.all(longerNamesIn(text, people).slice(0, MAX_SEARCHES).map(search))
+export function learnOutsiders(text, people) {
+  const exact = longerNamesIn(text, people, true)
+  const queries = longerNamesIn(text, people)
+  return Promise.all([...new Set(queries)].slice(0, MAX_MENTIONS).map(async query => {
+    await search(query)
+    // A full list may lack the person, so the rest of the word narrows it.
+    if (foundBy(query).length < MAX_FOUND) return
+    await Promise.all(exact.filter((_, index) => queries[index] === query).slice(0, MAX_MENTIONS).map(search))
+  }))
+}
 
 /**
  * Returns the people together with those outsiders who have been found by now.
  * @param {string} text @param {Named[]} people @returns {Named[]}
  */
 export function withOutsiders(text, people) {
-  const found = longerNamesIn(text, people).flatMap(query => searches.get(keyOf(query))?.found ?? [])
+  const found = [...longerNamesIn(text, people), ...longerNamesIn(text, people, true)].flatMap(foundBy)
   const outsiders = new Map(found.map(person => [person.id, { ...person, isOutsider: true }]))
   for (const { id } of people) outsiders.delete(id)
   return [...people, ...outsiders.values()]

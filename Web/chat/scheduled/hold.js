@@ -1,5 +1,8 @@
-// A message must not be sent with its old text while the user edits it. So its time is moved ahead, a few minutes at
-// once. If the page is closed meanwhile, the message is still sent, that much later.
+// A message must not be sent while its dialog is open. So its time is moved ahead, a few minutes at once. If the page
+// is closed meanwhile, the message is still sent, that much later, unless the user has begun to replace its text. From
+// then on it is paused, which outlasts the page.
+
+import { dueAtOf, isPaused, pausing, resuming } from './pause.js'
 
 /** @typedef {import('/client.js').ScheduledMessage} ScheduledMessage */
 
@@ -22,6 +25,8 @@ export class Hold {
   /** @type {Promise<unknown>} */
   #requests = Promise.resolve()
   #isEnded = false
+  /** The end of the hold has to end a pause. */
+  #resumes = false
 
   /**
    * @param {Pick<import('/client.js').Roost, 'now' | 'reschedule'>} client
@@ -37,12 +42,24 @@ export class Hold {
     return this.#inTurn(async () => {
       const item = this.#waitingItem()
       const now = this.#client.now()
-      if (!item || Math.max(this.#dueAt, this.#heldUntil) - now > MARGIN_MS) return
+      if (!item || this.#resumes || isPaused(item) || Math.max(this.#dueAt, this.#heldUntil) - now > MARGIN_MS) return
       const at = Math.round((now + HOLD_MS) / 1000) * 1000
       this.#ownTimes.add(at)
       await this.#client.reschedule(item, { at })
       this.#heldUntil = at
     }).catch(() => {})
+  }
+
+  /** Pauses the message, unless it is paused already or will not be sent. */
+  pause() {
+    return this.#inTurn(async () => {
+      const item = this.#waitingItem()
+      if (!item) return
+      const now = this.#client.now()
+      // A message that has missed its time during an earlier pause must not go out because an edit is discarded.
+      this.#resumes ||= !isPaused(item) || this.#dueAt > now
+      if (!isPaused(item)) await this.#client.reschedule(item, pausing(item, now, this.#dueAt))
+    })
   }
 
   /**
@@ -61,7 +78,8 @@ export class Hold {
     return this.#inTurn(async () => {
       const item = this.#waitingItem()
       this.#isEnded = true
-      if (item && this.#heldUntil) await this.#client.reschedule(item, { at: Math.max(this.#dueAt, this.#client.now()) })
+      if (!item || !(this.#resumes || (this.#heldUntil && !isPaused(item)))) return
+      await this.#client.reschedule(item, resuming(item, Math.max(this.#dueAt, this.#client.now())))
     })
   }
 
@@ -73,7 +91,7 @@ export class Hold {
       // The user has pressed "Send now" on another device, and means it.
       if (this.#dueAt && item.at <= this.#client.now() + CLOCK_ERROR_MS) return null
       this.#ownTimes.add(item.at)
-      this.#dueAt = item.at
+      this.#dueAt = dueAtOf(item)
       this.#heldUntil = 0
     }
     return item

@@ -4,6 +4,7 @@ import { later } from '../later/state.js'
 import { roost } from '../roost.js'
 import { savedIn } from '../saved/note.js'
 import { noteFor, openNotes } from '../saved/save.js'
+import { resuming } from './pause.js'
 import { askForTime } from './time-dialog.js'
 
 /** @type {{ id: string, messageId: string } | null} The last attempt that no node has confirmed. A retry replaces it. */
@@ -19,7 +20,7 @@ export function show(message) {
     await later().update()
     const earlier = later().reminderOf(savedIn(message) ?? message)
     if (earlier) {
-      await roost.reschedule(earlier, { at })
+      await roost.reschedule(earlier, resuming(earlier, at))
       unconfirmed = null
       return true
     }

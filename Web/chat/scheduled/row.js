@@ -11,6 +11,8 @@ import { savedIn } from '../saved/note.js'
 import { richText } from '../text/rich-text.js'
 import { summary, titleOf, wordsReady } from '../text/summary.js'
 import { edit } from './edit.js'
+import { dueAtOf, isPaused, resuming } from './pause.js'
+import { dropEdit } from './unfinished.js'
 import { dueTime, whyFailed, whyRefused } from './words.js'
 
 /** @typedef {import('/client.js').ScheduledMessage} ScheduledMessage */
@@ -26,7 +28,8 @@ export class ScheduledRow extends HTMLElement {
   #files = element('small', { className: 'clip', dir: 'auto' })
   #problem = element('p', { className: 'error' })
   #edit = action(t('Edit'), () => edit(() => this.#item).addEventListener('close', this.#reload))
-  #send = action(t('Send now'), () => this.#request(() => roost.reschedule(this.#item, { at: roost.now() })))
+  #send = action(t('Send now'), () =>
+    this.#request(() => roost.reschedule(this.#item, resuming(this.#item, roost.now()))))
   #copy = action(t('Copy text'), () => copyText(this.#item.text))
   #item
   #reload
@@ -47,7 +50,7 @@ export class ScheduledRow extends HTMLElement {
   show(item) {
     if (item.text !== this.#item.text) this.#drawText(item)
     this.#item = item
-    const { conversationId: id, thread, attachments, error, at } = item
+    const { conversationId: id, thread, attachments, error } = item
     const chat = roost.conversations().get(id)
     // A chat that is missing may only be too old to be loaded.
     const isMember = chat ? Boolean(chat.role) : roost.conversations().hasMore
@@ -55,9 +58,10 @@ export class ScheduledRow extends HTMLElement {
     write(this.#chat, !chat ? t('A former chat') : chat.type === 'self' ? t('Reminder') : titleOf(chat))
     if (isMember) this.#chat.href = addressOf(thread ? `${id}/${thread}` : id)
     else this.#chat.removeAttribute('href')
-    write(this.#time, [thread && t('In a thread'), dueTime(at, roost.now())].filter(Boolean).join(' · '))
+    write(this.#time, [thread && t('In a thread'), dueTime(dueAtOf(item), roost.now())].filter(Boolean).join(' · '))
     write(this.#files, attachments.map(({ name }) => `📎 \u2068${name}\u2069`).join(' '))
-    write(this.#problem, [error && t('Not sent'), problem && whyFailed(problem)].filter(Boolean).join(': '))
+    const why = problem ? whyFailed(problem) : isPaused(item) && t('Paused until you finish editing.')
+    write(this.#problem, [error && t('Not sent'), why].filter(Boolean).join(': '))
     write(this.#send, savedIn(item) ? t('Remind me now') : t('Send now'))
     this.#edit.hidden = this.#send.hidden = !isMember
     this.#copy.hidden = !problem || !item.text
@@ -72,7 +76,8 @@ export class ScheduledRow extends HTMLElement {
 
   async #delete() {
     const question = savedIn(this.#item) ? t('Delete this reminder?') : t('Delete this message?')
-    if (await ask(question, [t('Delete')])) await this.#request(() => roost.unschedule(this.#item))
+    if (!await ask(question, [t('Delete')])) return
+    await this.#request(() => roost.unschedule(this.#item).then(() => dropEdit(this.#item.id)))
   }
 
   /** @param {() => Promise<unknown>} send */

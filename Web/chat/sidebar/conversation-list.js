@@ -31,6 +31,8 @@ export class ConversationList extends Follower {
   #archived = false
   #drawnFilter
   #isLoading = false
+  /** The last page has failed, or lacked the chats of a partition that is down. */
+  #isIncomplete = false
   #hasDrawnWaiting = false
 
   connectedCallback() {
@@ -85,7 +87,9 @@ export class ConversationList extends Follower {
     enterAt(this.#links.find(link => link.ariaCurrent) ?? this.#links[0], this.#links)
     this.#filters.draw()
     const nothing = { unread: hasMore ? t('Looking for unread chats…') : t('No unread chats'), groups: t('No groups') }
-    write(this.#remark, shown.length ? '' : nothing[chosen] ?? '')
+    const lacksChats = this.#isIncomplete && hasMore && roost.status === 'online'
+    const ifEmpty = shown.length ? '' : nothing[chosen] ?? ''
+    write(this.#remark, lacksChats ? t('Some chats cannot be listed right now.') : ifEmpty)
     this.#remark.hidden = !this.#remark.textContent
     this.#archive.hidden = !mayHaveArchived
     const mark = !this.#archived && archived.some(hasMention) ? '@ ' : ''
@@ -93,7 +97,7 @@ export class ConversationList extends Follower {
     const label = this.#archived ? t('Back to all chats') : t('Archived ({count})', { count })
     write(this.#archive, mark + label)
     this.#archive.ariaDescription = mark ? t('You are mentioned') : null
-    this.#empty.hidden = !loaded || items.length > 0
+    this.#empty.hidden = !loaded || items.length > 0 || lacksChats
     this.#loadMore()
   }
 
@@ -123,8 +127,8 @@ export class ConversationList extends Follower {
     const isNeeded = items.length < LOADED_AHEAD || (rest < NEAR_END && this.clientHeight > 0)
     if (this.#isLoading || !hasMore || !isNeeded) return
     this.#isLoading = true
-    await roost.conversations().loadMore()
-      .catch(() => new Promise(resolve => setTimeout(resolve, PAUSE_AFTER_FAILURE_MS)))
+    this.#isIncomplete = await roost.conversations().loadMore().then(() => false, () => true)
+    if (this.#isIncomplete) await new Promise(resolve => setTimeout(resolve, PAUSE_AFTER_FAILURE_MS))
     this.#isLoading = false
     if (this.isConnected) this.draw()
   }

@@ -33,6 +33,7 @@ export class SearchResults extends Follower {
   #suggestions = element('div', { className: 'suggestions', role: 'group', ariaLabel: t('Narrow the search') })
   #more = element('button', { type: 'button', className: 'link more' }, t('Show more'))
   #morePeople = element('p', { className: 'empty', role: 'status' })
+  #groupsRemark = element('p', { className: 'empty', role: 'status' })
   #remark = element('p', { className: 'empty' })
   /** The conversation to search in; null: all. */
   #within = null
@@ -42,6 +43,8 @@ export class SearchResults extends Follower {
   /** The same text, unless it is meant only for messages. */
   #name = ''
   #groups = []
+  /** Why the open groups that were found are not all. */
+  #moreGroups = ''
   #people = null
   #hits = null
   /** The words and filters of the text, once they are worked out. */
@@ -52,6 +55,7 @@ export class SearchResults extends Follower {
   connectedCallback() {
     this.append(this.#suggestions, ...Object.values(this.#sections).map(({ root }) => root), this.#more, this.#remark)
     this.#sections.people.root.append(this.#morePeople)
+    this.#sections.groups.root.append(this.#groupsRemark)
     this.#field.addEventListener('input', () => {
       clearTimeout(this.#timer)
       this.#timer = setTimeout(() => this.#search(), PAUSE_MS)
@@ -127,6 +131,7 @@ export class SearchResults extends Follower {
     this.#hits = hits
     this.#people = null
     this.#groups = []
+    this.#moreGroups = ''
     this.#query = null
     this.#draw()
     meaning.then(({ suggestions, words, options, problem }) => {
@@ -139,12 +144,15 @@ export class SearchResults extends Follower {
 
   async #findNames(name, hits) {
     const [people = NOBODY, groups] = !name ? [] : await Promise.all([
-      findPeople(name).catch(() => NOBODY),
+      findPeople(name).catch(error => error.retryable && roost.status === 'online'
+        ? { people: [], more: t('Some people cannot be listed right now.') } : NOBODY),
       roost.me?.guest ? null : roost.directory({ query: name }).catch(() => null), findChats(name),
     ])
     if (hits !== this.#hits || !this.#text) return
     this.#people = people
     this.#groups = groups?.items ?? []
+    this.#moreGroups = groups?.incomplete ? t('Some groups cannot be listed right now.')
+      : groups?.cursor ? t('There are more groups. Type more of the name.') : ''
     this.#draw()
   }
 
@@ -177,6 +185,8 @@ export class SearchResults extends Follower {
     this.#sections.groups.show(groups)
     if (found.more) this.#sections.people.root.hidden = false
     write(this.#morePeople, found.more)
+    if (this.#moreGroups) this.#sections.groups.root.hidden = false
+    write(this.#groupsRemark, this.#moreGroups)
     this.#sections.saved.show(saved)
     this.#sections.messages.show(messages)
     this.#more.hidden = !isAnswered || !this.#hits.hasMore

@@ -1,5 +1,6 @@
 import { faceOf } from '../groups/invitation.js'
-import { locale } from '../language.js'
+import { locale, t } from '../language.js'
+import { note } from '../notes.js'
 import { mayAddTo } from '../rights.js'
 import { roost } from '../roost.js'
 
@@ -8,7 +9,8 @@ import { roost } from '../roost.js'
  * @returns {Promise<Map<string, string>>} the names by id, in alphabetical order
  */
 export async function groupsToOffer() {
-  const { items } = await roost.directory()
+  const { items, incomplete } = await roost.directory()
+  if (incomplete) note(t('Some groups cannot be listed right now.'))
   const own = roost.conversations().items
     .filter(group => mayAddTo(group) || (group.role && group.visibility === 'open'))
   const all = [...items.map(faceOf), ...own.map(({ id, title }) => ({ id, name: title }))]

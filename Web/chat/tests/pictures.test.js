@@ -17,6 +17,7 @@ const OF_THE_DEVICE = [
   'roost.theme', 'roost.density', 'roost.language', 'roost.team', 'roost.visited', 'roost.signed-in', 'roost.note',
   'roost.left-version', 'roost.notifications.off', 'roost.notifications.offered', 'roost.install.answered',
   'roost.sound', 'roost.sound.off', 'roost.voice.speed', 'roost.emoji.tone', 'roost.login', 'roost.call',
+  'roost.persist.asked',
 ]
 const folder = new URL('..', import.meta.url)
 /** Every name under which the chat's code stores something. */
@@ -189,6 +190,7 @@ describe('pictures on the device', { skip, timeout: 600_000 }, () => {
     await page.showList()
     await page.click('[data-show=settings]')
     await page.click('dialog button', 'Sign out')
+    await page.click('.ask button', 'Sign out anyway')
     await page.see('sign-in').catch(() => page.see('sign-in'))
     const { keys, records, cached, text } = await page.run(storedByPage)
     assert.deepEqual(keys.filter(key => !OF_THE_DEVICE.includes(key)), [])

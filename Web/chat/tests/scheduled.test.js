@@ -5,6 +5,7 @@ import { after, before, describe, test } from 'node:test'
 import { until } from '../../../Clients/JavaScript/test/support/clients.js'
 import { fingerprintOf, isRevision } from '../scheduled/attempt.js'
 import { Hold } from '../scheduled/hold.js'
+import { dueAtOf, isPaused, pausing } from '../scheduled/pause.js'
 import { fieldValue, parseTime, presets } from '../scheduled/times.js'
 import { Key } from './support/browser.js'
 import { Scene, skip } from './support/scene.js'
@@ -64,6 +65,27 @@ test('a hold neither follows a saved edit nor brings a deleted message back', as
   const saved = new Hold(client, () => ({ at: 1 }))
   await Promise.all([saved.save(async () => {}), saved.renew(), saved.release(), new Hold(client, () => {}).renew()])
   assert.equal(requests, 0)
+})
+
+test('a pause keeps time and meta, and a discarded edit does not send what has missed its time', async () => {
+  let now = 0
+  let item = { at: HOUR_MS, meta: { saved: 1 } }
+  const client = { now: () => now, reschedule: async (_, change) => item = { ...item, ...change } }
+  const newHold = () => new Hold(client, () => item)
+  const first = newHold()
+  await first.pause()
+  await first.renew()
+  assert.deepEqual([isPaused(item), dueAtOf(item), isPaused({ ...item, at: HOUR_MS })], [true, HOUR_MS, false])
+  await newHold().release()
+  assert.ok(isPaused(item), 'a dialog in which nothing was typed leaves the pause of another')
+  await first.release()
+  assert.deepEqual(item, { at: HOUR_MS, meta: { saved: 1 } })
+  await newHold().pause()
+  now = 2 * HOUR_MS
+  const later = newHold()
+  await later.pause()
+  await later.release()
+  assert.ok(isPaused(item))
 })
 
 describe('later', { skip, timeout: 600_000 }, () => {
@@ -196,6 +218,78 @@ describe('later', { skip, timeout: 600_000 }, () => {
     await page.click('.ask button', 'Edit the sent message')
     await until(chat, () => chat.messages[0].text === 'first and second')
     await scene.closeDialogs()
+  })
+
+  const seePaused = () =>
+    page.until(async () => (await import('/later/state.js')).later().scheduled.some(({ meta }) => meta?.paused))
+  async function beginEdit(addition) {
+    await page.click('.scheduled')
+    await page.click('roost-scheduled button', 'Edit')
+    await page.type('dialog textarea', addition)
+  }
+
+  test('a message whose tab closes during an edit is paused, and another tab finishes the edit', async () => {
+    // An earlier test has set this tab's clock back, and tabs share their correction of it.
+    await page.reload()
+    const chat = await scene.openGroup('Closing')
+    const { at } = await ann.schedule(chat.id, 'old', { at: ann.now() + 100_000 })
+    await page.inAnotherTab(async () => {
+      await page.visit(`${scene.cluster.urls[0]}/#${chat.id}`)
+      await beginEdit(' and new')
+      await page.see('form.schedule', 'Paused until you finish editing.')
+    })
+    const [paused] = await scheduledIn(chat)
+    assert.deepEqual([paused.text, paused.at > at + 1000 * HOUR_MS, dueAtOf(paused)], ['old', true, at])
+    await page.see('.scheduled', 'Paused: 1')
+    await page.until(() => $('.later-failed')?.textContent === 'A scheduled message is paused')
+    await beginEdit('')
+    await page.click('dialog .primary', 'Save')
+    await page.seeNote('Scheduled:')
+    const [saved] = await scheduledIn(chat)
+    assert.deepEqual([saved.text, saved.at, saved.meta], ['old and new', at, {}])
+    await page.until(() => !$('.later-failed') && !Object.keys(localStorage).some(key => key.includes('scheduled:')))
+    await ann.unschedule(saved)
+    await scene.closeDialogs()
+  })
+
+  test('discarding an edit gives the message its time back', async () => {
+    const chat = await scene.openGroup('Second thoughts')
+    const { at } = await ann.schedule(chat.id, 'old', { at: ann.now() + HOUR_MS })
+    await beginEdit('er')
+    await seePaused()
+    await page.typeBlindly(Key.Escape)
+    await page.click('.ask button', 'Discard')
+    await page.until(() => !$('.later-failed'))
+    const [item] = await scheduledIn(chat)
+    assert.deepEqual([item.text, item.at, item.meta], ['old', at, {}])
+    await ann.unschedule(item)
+    await scene.closeDialogs()
+  })
+
+  test('an edit without a connection warns, pauses later, and becomes a draft if its message is sent', async () => {
+    const chat = await scene.openGroup('Underground')
+    const item = await ann.schedule(chat.id, 'old', { at: ann.now() + HOUR_MS })
+    await beginEdit('')
+    await scene.client('suspend')
+    await page.type('dialog textarea', ' and new')
+    await page.see('form.schedule .error', 'the earlier text may still be sent')
+    await scene.closeDialogs()
+    await page.reload()
+    await seePaused()
+    await ann.reschedule(item, { at: ann.now() })
+    await page.seeNote('Your new text is now a draft.')
+    assert.equal(await scene.field(), 'old and new')
+  })
+
+  test('a pause is renewed before it ends', async () => {
+    const chat = await scene.openGroup('Sabbatical')
+    const item = await ann.schedule(chat.id, 'old', { at: ann.now() + HOUR_MS })
+    await ann.reschedule(item, pausing(item, ann.now() - 300 * 24 * HOUR_MS))
+    const soon = ann.now() + 100 * 24 * HOUR_MS
+    await page.until(async soon =>
+      (await import('/later/state.js')).later().scheduled.some(({ at }) => at > soon), soon)
+    assert.equal(dueAtOf((await scheduledIn(chat))[0]), item.at)
+    await ann.unschedule(item)
   })
 
   test('a message for a chat that the user has left can be read and deleted', async () => {

@@ -191,7 +191,7 @@ describe('threads', { skip, timeout: 600_000 }, () => {
     await chat.send('Something else')
     await page.seeInList('Something else')
     await scene.open('Joining')
-    await page.click('.rootless', 'Replies to earlier messages')
+    await page.click('.rootless', 'Recent replies to earlier messages')
     await page.see('roost-thread roost-message', 'about the old one')
 
     await page.press('Unwanted', 'Delete')

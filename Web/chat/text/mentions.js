@@ -19,10 +19,16 @@ export const ALSO_EVERYBODY = ['here', 'channel', 'everyone']
  * The ids of those whom a text mentions, by their username or the name they chose. A quotation mentions nobody.
  * @param {string} text @param {Named[]} people @returns {string[]}
  */
-export function mentionsIn(text, people) {
+export const mentionsIn = (text, people) => allNamedIn(text, people).slice(0, MAX_MENTIONS)
+
+/**
+ * The same, with those beyond the limit.
+ * @param {string} text @param {Named[]} people @returns {string[]}
+ */
+export function allNamedIn(text, people) {
   const ids = idsByName(people)
   const written = unquoted(format(parse(text, [...ids.keys()]))).filter(({ kind }) => kind === 'mention')
-  return [...new Set(written.flatMap(({ text }) => ids.get(fold(text.slice(1))) ?? []))].slice(0, MAX_MENTIONS)
+  return [...new Set(written.flatMap(({ text }) => ids.get(fold(text.slice(1))) ?? []))]
 }
 
 /**
@@ -50,13 +56,14 @@ export function unreachedIn(text, people) {
 }
 
 /**
- * Each mention in a group that could be the beginning of somebody else's name, up to the first letter after it.
+ * Each mention in a group that could be the beginning of somebody else's name, up to the first letter after it, or
+ * with `isExact` up to the end of that word.
  * @param {string} text @param {Named[]} people
  */
-export function longerNamesIn(text, people) {
+export function longerNamesIn(text, people, isExact = false) {
   if (!/[@＠]/.test(text) || !people.includes(EVERYBODY)) return []
   return reachedIn(text, people).flatMap(({ start, end, id }) => {
-    const [next] = /^[^\p{L},:\n]?\p{L}/u.exec(text.slice(end)) ?? []
+    const [next] = (isExact ? /^[^\p{L},:\n]?\p{L}{1,16}/u : /^[^\p{L},:\n]?\p{L}/u).exec(text.slice(end)) ?? []
     return next && id !== EVERYBODY.id ? text.slice(start + 1, end) + next : []
   })
 }

@@ -13,7 +13,7 @@ export const styles = 'threads'
  * @param {HTMLElement} bar @param {import('/client.js').Message[]} replies the latest of each thread
  */
 export function draw(bar, replies) {
-  const label = t('Replies to earlier messages')
+  const label = t('Recent replies to earlier messages')
   /** @param {import('/client.js').Message} reply */
   const open = ({ conversationId, thread }) => routeOf(bar).go(`${conversationId}/${thread}`)
   const entries = () => replies.map(reply =>

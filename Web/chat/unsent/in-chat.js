@@ -1,0 +1,16 @@
+import { draftKeys } from '../chat/drafts.js'
+import { element } from '../dom.js'
+import { t } from '../language.js'
+import { roost } from '../roost.js'
+
+/**
+ * Returns a warning for an action after which the user cannot write in a chat, if they have something to send there.
+ * @param {import('/client.js').Conversation | undefined} conversation @returns {HTMLElement | ''}
+ */
+export function unsentWarning(conversation) {
+  if (!conversation) return ''
+  const { id, lastMessage, scheduled } = roost.conversations().get(conversation.id) ?? conversation
+  const hasUnsent = scheduled || lastMessage?.seq === null || draftKeys().some(key => key.startsWith(id))
+  if (!hasUnsent) return ''
+  return element('p', {}, t('Your drafts and your waiting or scheduled messages here will not be sent.'))
+}
