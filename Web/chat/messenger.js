@@ -15,6 +15,7 @@ import { roost } from './roost.js'
 import { listenForKeys } from './shortcuts.js'
 import { onDevice } from './storage.js'
 import { CHOSEN_DENSITY } from './styles.js'
+import { keepStore } from './unsent/persist.js'
 
 /** Fills the frame of an element with the list and the open chat, until the signal ends. */
 export function showMessenger(frame, route, signal) {
@@ -27,6 +28,7 @@ export function showMessenger(frame, route, signal) {
   for (const touch of ['pointerdown', 'focusin']) frame.addEventListener(touch, () => floatIn(frame), true)
   listenForKeys(frame)
   openMenusOnHold(frame)
+  keepStore(frame)
   const applyDensity = () => frame.toggleAttribute('compact', onDevice.getItem(CHOSEN_DENSITY) === 'compact')
   listen(window, 'storage', applyDensity, { signal })
   applyDensity()

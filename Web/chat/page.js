@@ -13,7 +13,6 @@ import { mayInvite } from './team/current.js'
 import { showTeam } from './team/follow.js'
 import { browserName } from './text/browser-name.js'
 import { followUnsent } from './unsent/follow.js'
-import { keepStore } from './unsent/persist.js'
 
 // What the built-in chat adds to the element, because the whole page is its own.
 
@@ -25,7 +24,6 @@ callAttention(chat)
 offerNotifications(chat)
 showTeam(chat)
 followUnsent()
-keepStore(chat)
 const name = browserName(navigator)
 // After a failure, the next visit tries again.
 if (name) roost.nameDevice(name).catch(() => {})

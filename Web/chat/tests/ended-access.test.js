@@ -116,7 +116,11 @@ describe('an access that ends', { skip, timeout: 600_000 }, () => {
     await page.seeNotifications('anonymous', 'Roost: New message')
     assert.equal(await page.run(() => localStorage.subscription), '1')
 
-    await scene.signIn(bob)
+    await page.type('[name=username]', bob.me.username)
+    await page.type('[name=password]', PASSWORD + Key.Enter)
+    // Ann's draft from an earlier test is still here.
+    await page.click('sign-in section button', 'Switch accounts')
+    await page.see('#app')
     await page.until(() => localStorage.subscription === '2')
     await page.seeNotifications('anonymous')
     await push(ann, 'former', { name: 'Cem' }, 'for Ann')

@@ -9,12 +9,12 @@ const ASKED = own('roost.persist.asked')
  * Asks the browser not to evict the store, with its drafts and unsent messages, when the disk fills up. Chromium and
  * Safari decide silently by how much the site is used, so they are asked at the first message of each visit. Firefox
  * shows a prompt, so it is asked only once, when a message has to wait on the device.
- * @param {EventTarget} chat
+ * @param {HTMLElement} frame
  */
-export function keepStore(chat) {
+export function keepStore(frame) {
   const prompts = navigator.userAgent.includes('Firefox/')
   let hasAsked = false
-  chat.addEventListener('sent', async () => {
+  frame.addEventListener('sent', async () => {
     if (hasAsked || !navigator.storage?.persist) return
     if (prompts && (roost.status === 'online' || onDevice.getItem(ASKED))) return
     hasAsked = true
@@ -25,5 +25,5 @@ export function keepStore(chat) {
       note(t('Your message waits on this device. Allow your browser to keep it.'))
     }
     navigator.storage.persist().catch(() => {})
-  })
+  }, { capture: true })
 }
