@@ -38,6 +38,9 @@ struct ReportRoutes: FeaturePart {
         let report = try MessageReport(
             conversation: body.required("conversation_id"), seq: body.required("seq"), reporter: caller.user,
             reason: body.optional("reason") ?? "")
+        guard report.reason.utf8.count <= MessageReport.maxReasonBytes else {
+            throw Problem.invalid("reason may have \(MessageReport.maxReasonBytes) bytes: shorten it")
+        }
         try await node.apply(report)
         return .object { $0.field("status", "reported") }
     }

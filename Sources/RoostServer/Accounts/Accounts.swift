@@ -7,7 +7,8 @@ internal import RoostProtocol
 /// Makes accounts, and sets their passwords and verifies them under the limits on guessing.
 package struct Accounts: Sendable {
     /// Bytes of UTF-8.
-    static let passwordLength = 1...1_024
+    /// The allowed length of a password, in bytes. 1,024 characters of any script fit.
+    static let passwordLength = 1...4_096
     /// The minimum length for admins and for accounts that operators create, where more is at stake.
     static let minOperatorPassword = 8
 
