@@ -163,7 +163,7 @@ final class JSONReader {
             units.append(try escaped())
         }
         room.bytes -= bytes.count
-        return try source.text(bytes)
+        return try source.text(bytes).withBoundedMarks
     }
 
     private func flush(_ units: inout [UInt16], into bytes: inout [UInt8]) {

@@ -1,5 +1,3 @@
-internal import Foundation
-
 /// Converts the layout blocks and the attachments of a Slack message to mrkdwn, the markup of Slack's `text` field.
 struct SlackBlocks {
     /// Is called with the type of each block that has nothing to show as text.
@@ -7,12 +5,16 @@ struct SlackBlocks {
     /// Whether titles become bold and linked, and plain texts are escaped. Set it if `SlackMarkdown` will convert the
     /// result to Markdown.
     var keepsLayout: Bool = false
+    /// Whether the blocks are inside a quotation, and inside a header. Each is marked only once, because marking every
+    /// line again at each level would multiply the work.
+    var isInQuote: Bool = false
+    var isInHeader: Bool = false
 
     /// Returns the text of a card. Slack calls a card an attachment, but in Roost that word means a file.
     func text(ofCard card: JSON) -> String {
         let title = card["title"].text.map {
             keepsLayout
-                ? bold($0.contains("<http") ? $0 : link(card["title_link"], label: literal($0)))
+                ? bold($0.containsBytes(of: "<http") ? $0 : link(card["title_link"], label: literal($0)))
                 : Markup.link(card["title_link"].text ?? $0, label: $0)
         }
         let fields = card["fields"].items.map {
@@ -41,7 +43,8 @@ struct SlackBlocks {
             let signs = [("code", "`"), ("bold", "*"), ("italic", "_"), ("strike", "~")].filter {
                 block["style"][$0.0].isTrue
             }
-            let text = (block["text"].text ?? "").replacing("&", with: "&amp;").replacing("<", with: "&lt;")
+            let text = (block["text"].text ?? "").replacingScalar("&", with: "&amp;")
+                .replacingScalar("<", with: "&lt;")
             return signs.reduce(block["style"]["code"].isTrue ? text : literal(text)) { Markup.styled($0, $1.1) }
         case "link": return link(block["url"], label: block["text"].text)
         case "user": return "<@\(block["user_id"].text ?? "")>"
@@ -53,8 +56,12 @@ struct SlackBlocks {
         case "date": return block["fallback"].text ?? block["timestamp"].text ?? ""
         case "raw_number", "color": return block["text"].text ?? block["value"].text ?? ""
         case "rich_text": return Self.joined(inner)
-        case "rich_text_section": return inner.joined()
-        case "rich_text_quote": return Markup.quoted(inner.joined())
+        case "rich_text_section": return inner.joined().withBoundedMarks
+        case "rich_text_quote":
+            var nested = self
+            nested.isInQuote = true
+            let text = (block["elements"].items + block["fields"].items).map(nested.source).joined().withBoundedMarks
+            return isInQuote ? text : Markup.quoted(text)
         case "rich_text_preformatted": return "```\n\(inner.joined())\n```"
         case "rich_text_list":
             let isNumbered = block["style"].text == "ordered"
@@ -62,7 +69,10 @@ struct SlackBlocks {
             return inner.enumerated().map { (isNumbered ? "\($0 + 1). " : bullet) + $1 }.joined(separator: "\n")
         case "divider": return ""
         case "plain_text": return literal(block["text"].text ?? "")
-        case "header" where keepsLayout: return bold(layout(of: block))
+        case "header" where keepsLayout && !isInHeader:
+            var nested = self
+            nested.isInHeader = true
+            return bold(nested.layout(of: block))
         case "context" where keepsLayout, "actions" where keepsLayout:
             // Icons are left out. So are controls without a URL, because they would do nothing in Roost.
             let shown = block["elements"].items.filter { $0["url"].text != nil || $0["text"].text != nil }
@@ -82,7 +92,7 @@ struct SlackBlocks {
         let label = Self.joined(words)
         let url = ["url", "title_url", "video_url", "image_url"].map { block[$0] }.first { $0.text != nil }
         let rows = block["rows"].items.map { row in
-            row.items.map { ($0.text ?? source(of: $0)).replacing("\n", with: " ") }.joined(separator: " | ")
+            row.items.map { ($0.text ?? source(of: $0)).replacingScalar("\n", with: " ") }.joined(separator: " | ")
         }
         let parts = ["elements", "fields", "blocks", "child_blocks", "options", "actions"].flatMap { block[$0].items }
         let inner = (parts + [block["accessory"], block["element"]]).map(source)
@@ -96,8 +106,8 @@ struct SlackBlocks {
 
     private func link(_ url: JSON, label: String?) -> String {
         if keepsLayout, url.text?.contains(":") == false { return label ?? "" }
-        return url.text.map { "<\($0)|\((label ?? "").replacing("<", with: "&lt;").replacing(">", with: "&gt;"))>" }
-            ?? label ?? ""
+        guard let target = url.text else { return label ?? "" }
+        return "<\(target)|\((label ?? "").replacingScalar("<", with: "&lt;").replacingScalar(">", with: "&gt;"))>"
     }
 
     private static func joined(_ parts: [String?]) -> String {

@@ -7,6 +7,8 @@ internal import CEmojiNames
 
 /// Translates Slack's names of emoji, such as `:smile:`, to Unicode.
 package enum SlackEmoji {
+    /// No emoji has a longer name, even with a skin tone.
+    private static let maxNameBytes: Int = 160
     /// Corrections to the bundled list of names (`source`), which merges the names of several products. Slack means
     /// another emoji by these names, or is alone in having them.
     private static let exceptions: [String: String] = ["pencil": "📝", "m": "Ⓜ️", "simple_smile": "🙂"]
@@ -68,6 +70,7 @@ package enum SlackEmoji {
     /// Returns the emoji for a name, which may also have a form such as `+1::skin-tone-3` or `flag-se`. Returns nil for
     /// an unknown name, such as that of a workspace's custom emoji.
     static func named(_ name: String) -> String? {
+        guard name.utf8.count <= maxNameBytes else { return nil }
         if let range = name.range(of: "::skin-tone-") {
             guard var scalars = named(String(name[..<range.lowerBound])).map({ Array($0.unicodeScalars) }) else {
                 return nil
@@ -111,12 +114,13 @@ package enum SlackEmoji {
             let end = index + (hasTone ? 3 : 1)
             // A time, a ratio or a network address has digits on both sides of a colon, and must not become an emoji.
             let goesOn = end < parts.count && parts[end].first?.isHexDigit == true
+            // Finding the last whole character would walk back over all the flags before it.
+            let last: Character? = result.unicodeScalars.last.map { Character($0) }
             let isNumber =
-                result.last?.isHexDigit == true && parts[index].allSatisfy(\.isHexDigit)
-                && (goesOn || result.last?.isNumber == true)
+                last?.isHexDigit == true && parts[index].allSatisfy(\.isHexDigit) && (goesOn || last?.isNumber == true)
             let isStep = isInPath && end + 1 < parts.count && parts[end].isEmpty
             let isField =
-                !beforeLetters && result.last?.isWhitespace == false && end < parts.count
+                !beforeLetters && last?.isWhitespace == false && end < parts.count
                 && parts[end].first.map { $0.isASCII && ($0.isLetter || $0.isNumber) } == true
             if end < parts.count, !isNumber, !isField, !isStep,
                 let emoji = named(parts[index..<end].joined(separator: ":"))

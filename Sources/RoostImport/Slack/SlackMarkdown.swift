@@ -22,7 +22,7 @@ struct SlackMarkdown {
     }
 
     mutating func converted(_ source: String) -> String {
-        let text: [Unicode.Scalar] = source.unicodeScalars.filter { $0 != "\r" }
+        let text = Array(source.replacingScalar("\r", with: "").withBoundedMarks.unicodeScalars)
         let parts: [Text] = text.split(separator: ["`", "`", "`"], omittingEmptySubsequences: false)
         var lines: [String] = []
         for (number, part) in parts.enumerated() {
@@ -123,8 +123,8 @@ struct SlackMarkdown {
     private static func withPairedBrackets(_ label: String) -> String {
         let brackets: [UInt8] = label.utf8.filter { "[]".utf8.contains($0) }
         let arePaired = brackets.elementsEqual(String(repeating: "[]", count: brackets.count / 2).utf8)
-        return arePaired && !label.contains("](")
-            ? label : label.replacing("[", with: "&#91;").replacing("]", with: "&#93;")
+        return arePaired && !label.containsBytes(of: "](")
+            ? label : label.replacingScalar("[", with: "&#91;").replacingScalar("]", with: "&#93;")
     }
 
     private static func words(_ text: Text) -> String {

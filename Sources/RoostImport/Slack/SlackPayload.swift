@@ -32,7 +32,8 @@ package struct SlackPayload: Sendable, Equatable {
             ["1", "1.0", "true"].contains(json["link_names"].text?.lowercased() ?? "") || json["parse"].text == "full"
         // If a message has blocks, Slack shows its `text` only in notifications. But the mentions in `text` count, so
         // it is shown here if it may add any.
-        let mayAddNames = linksNames && summary.contains("@") && !blocks.contains(summary)
+        let mayAddNames =
+            linksNames && summary.containsBytes(of: "@") && !blocks.contains { $0.utf8.elementsEqual(summary.utf8) }
         let isShown = blocks.isEmpty || markdown.mentionsAll != blocksMentionAll || mayAddNames
         var parts = (isShown ? [summary] : []) + blocks
         // An attachment that shares another message gets its own converter, so that its mentions notify nobody.
@@ -41,8 +42,9 @@ package struct SlackPayload: Sendable, Equatable {
         for card in cards {
             let source = reader.text(ofCard: card)
             let isShared = card["is_share"].isTrue
-            parts.append(isShared ? shared.converted(source) : markdown.converted(source))
-            if !isShared { ownParts += parts.suffix(1) }
+            let part = isShared ? shared.converted(source) : markdown.converted(source)
+            parts.append(part)
+            if !isShared { ownParts.append(part) }
         }
         text = parts.filter { !$0.allSatisfy(\.isWhitespace) }.joined(separator: "\n\n")
         textWithNames = linksNames ? ownParts.joined(separator: "\n\n") : nil

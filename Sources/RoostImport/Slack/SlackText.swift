@@ -18,7 +18,7 @@ extension SlackExport {
             let written = zip(blocks, texts).filter { $0.0["type"].text == "rich_text" }.map(\.1)
             let words = wording(of: lines[0], in: draft)
             let isRepeated = [texts, written].contains {
-                wording(of: $0.joined(separator: "\n"), in: draft).contains(words)
+                wording(of: $0.joined(separator: "\n"), in: draft).containsBytes(of: words)
             }
             lines = (isRepeated && !words.isEmpty ? [] : lines) + texts
         }
@@ -60,7 +60,7 @@ extension SlackExport {
             if index > 0, let close = piece.firstIndex(of: ">") {
                 let shown = reference(String(piece[..<close]), in: &draft)
                 rest = piece[close...].dropFirst()
-                let isURL = shown.contains("://") && !isCode(at: close)
+                let isURL = shown.containsBytes(of: "://") && !isCode(at: close)
                 result += shown + (isURL && Self.extendsURL(text.unicodeScalars[rest.startIndex...]) ? " " : "")
             } else if index > 0 {
                 result += "<"
@@ -109,7 +109,7 @@ extension SlackExport {
 
     /// Removes all of Slack's secret tokens from the text. A token in a URL is removed with the name of its parameter.
     static func withoutTokens(_ text: String) -> String {
-        guard text.utf8.contains(0x78), text.contains("xox") else { return text }
+        guard text.utf8.contains(0x78), text.containsBytes(of: "xox") else { return text }
         let candidate = /([?&](?:t|token)=)?xox([a-z])(?:\.xox[a-z])?(?:-|%2[dD])([A-Za-z0-9%_-]+)(&?)/
         return text.replacing(candidate.matchingSemantics(.unicodeScalar)) { match in
             let (whole, parameter, kind, body, separator) = match.output
