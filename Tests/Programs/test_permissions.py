@@ -133,7 +133,9 @@ def attempt(url, method, path, user, group):
             "Sec_WebSocket_Version": "13",
             "Sec_WebSocket_Key": "A" * 22 + "==",
         }
-    return request(method, url + path, None if method == "GET" else {"messages": "neither"}, token, **headers)
+    # An account would be deleted by an empty body.
+    body = {"messages": "neither"} if (method, path) == ("DELETE", "/api/me") else {}
+    return request(method, url + path, None if method == "GET" else body, token, **headers)
 
 
 def test_every_route(cast):

@@ -14,6 +14,7 @@ const REUSE_FOR = 240_000
 const MAX_ADDRESSES = 500
 /** Begins an avatar that is an uploaded photo. */
 const UPLOAD = 'upload:'
+const DESCRIBING_FIELDS = /^(name|type|size|width|height|preview|duration|waveform|original)$/
 
 /** Describes the files that the user sends, and finds those that they get. */
 export class Files {
@@ -99,7 +100,9 @@ async function describe(file) {
     const blob = await contentOf(file)
     return describe(/** @type {any} */ ({ ...said, blob: { uri, name, type: type || blob.type, size: blob.size } }))
   }
-  const { blob, ...said } = 'blob' in file ? file : { blob: file }
+  const { blob, ...given } = 'blob' in file ? file : { blob: file }
+  // A node refuses unknown fields, such as those that an image picker adds.
+  const said = Object.fromEntries(Object.entries(given).filter(([name]) => DESCRIBING_FIELDS.test(name)))
   return {
     name: /** @type {File} */ (blob).name || 'file',
     type: blob.type.split(';')[0] || 'application/octet-stream',

@@ -23,7 +23,10 @@ struct ClusterRoutes: FeaturePart {
         table.post("/admin/remove", .admin) { try await remove($0) }
         table.post("/admin/replication", .admin) { try await setReplication($0) }
         table.post("/admin/take-over", .admin) { _ in try await takeOver() }
-        table.post("/admin/drain", .admin) { _ in
+        table.post("/admin/drain", .admin) { request in
+            if let name: String = try request.json(mayBeEmpty: true).optional("node_id"), name != node.nodeID.name {
+                throw Problem.invalid("node_id: this is \(node.nodeID.name), so use the other node's admin port")
+            }
             await node.drain()
             return .object { $0.field("status", "drained") }
         }

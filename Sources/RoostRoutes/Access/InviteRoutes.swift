@@ -62,11 +62,6 @@ struct InviteRoutes: FeaturePart {
     private func create(_ request: Request, to conversation: ConversationID?, by user: UserID) async throws -> Response
     {
         let body = try request.json(mayBeEmpty: true)
-        let isOfTeam = conversation == nil && user != ChangeMembersCommand.theOperator
-        // Unknown fields are refused, because a misspelt field would silently create a link that never expires.
-        try body.refuseFields(
-            except: ["expires_in", "max_uses"] + (conversation == nil ? ["conversation_ids"] : [])
-                + (isOfTeam ? ["guest"] : []))
         let grant: Invite.Grant? = try body.optional("guest") == true ? .guest : nil
         let code = conversation.map(InviteCode.init(to:)) ?? InviteCode(granting: grant)
         let now = node.wall()

@@ -62,7 +62,6 @@ struct ResetLinkRoutes: FeaturePart {
 
     private func reset(_ request: Request) async throws -> Response {
         let body = try request.json()
-        try body.refuseFields(except: ["code", "password"])
         let text: String = try body.required("code")
         let password: String = try body.required("password")
         try services.accounts.requirePasswords()

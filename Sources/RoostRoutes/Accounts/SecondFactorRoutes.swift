@@ -41,7 +41,6 @@ struct SecondFactorRoutes: FeaturePart {
     /// second factor.
     private func provenAccount(_ request: Request) async throws -> AccountRecord {
         let body = try request.json()
-        try body.refuseFields(except: ["password", "code"])
         let account = try await services.account(confirmedBy: body.required("password"), as: "password", request)
         try await services.gate.confirm(request.caller())
         try await services.requireCode(of: account, in: request, afterPassword: true)
@@ -60,7 +59,6 @@ struct SecondFactorRoutes: FeaturePart {
     private func confirm(_ request: Request) async throws -> Response {
         let body = try request.json()
         let caller = try request.caller(calls: 10)
-        try body.refuseFields(except: ["code"])
         let code = try OneTimeCode(body.required("code"))
         let account = try await services.gate.confirm(caller)
         guard let secret = account.security.pendingSecret else { throw Self.notBegun }

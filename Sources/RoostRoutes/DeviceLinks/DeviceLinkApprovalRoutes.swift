@@ -29,7 +29,7 @@ struct DeviceLinkApprovalRoutes: FeaturePart {
     private func create(_ request: Request) async throws -> Response {
         let caller = try request.caller(calls: 10)
         let account = try await linkingAccount(of: caller)
-        try request.json(mayBeEmpty: true).refuseFields(except: [])
+        _ = try request.json(mayBeEmpty: true)
         let code = DeviceLinkCode.random()
         let now = node.wall()
         let link = DeviceLink(code.id, for: account, by: caller.token, on: caller.device, at: now)
@@ -55,7 +55,6 @@ struct DeviceLinkApprovalRoutes: FeaturePart {
         let caller = try request.caller()
         let (link, account) = try await ownLink(in: request)
         let body = try request.json(mayBeEmpty: true)
-        try body.refuseFields(except: ["code", "device_id"])
         let device = try caller.device ?? body.device()
         guard account.revocations.permits(caller.token, on: device) else {
             throw Problem.forbidden("device_id: this device has been removed: sign in again")

@@ -27,7 +27,6 @@ struct DeviceLinkClaimRoutes: FeaturePart {
 
     private func claim(_ request: Request) async throws -> Response {
         let body = try request.json()
-        try body.refuseFields(except: ["code", "device_id", "device_name"])
         let typed: String = try body.required("code")
         guard let device = try body.device() else { throw Problem.missing("device_id") }
         let name = try deviceName(in: body)
@@ -65,7 +64,6 @@ struct DeviceLinkClaimRoutes: FeaturePart {
 
     private func collect(_ request: Request) async throws -> Response {
         let body = try request.json()
-        try body.refuseFields(except: ["ticket"])
         let text: String = try body.required("ticket")
         guard let ticket = InviteCode(text), let id = ticket.conversation?.uuid,
             let (link, account) = try await backedLink(InviteID(id)), let claim = link.claim, claim.ticket == ticket.id

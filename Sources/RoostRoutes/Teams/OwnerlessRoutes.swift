@@ -55,7 +55,6 @@ struct OwnerlessRoutes: FeaturePart {
 
     private func nameOwner(_ request: Request, by admin: UserID) async throws -> Response {
         let body = try request.json()
-        try body.refuseFields(except: ["owner"])
         guard let named = try await node.userID(named: body.required("owner")) else { throw Problem(.unknownUser) }
         let owner = try await node.livingAccount(named)
         request.audit.set("owner=\(owner.user)")

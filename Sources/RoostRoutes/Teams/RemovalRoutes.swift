@@ -46,7 +46,6 @@ struct RemovalRoutes: FeaturePart {
     /// fails.
     private func remove(_ user: UserID, by admin: UserID?, _ request: Request) async throws -> Response {
         let body = try request.json(mayBeEmpty: true)
-        try body.refuseFields(except: ["keep_hooks"])
         let keepsHooks: Bool = try body.optional("keep_hooks") ?? false
         request.audit.set("keep_hooks=\(keepsHooks)")
         let account = try await removable(user)

@@ -33,7 +33,6 @@ struct TeamPeopleRoutes: FeaturePart {
     /// Changes a person's role, or whether they are a guest or disabled. The request can be repeated after a failure.
     private func change(_ request: Request, by admin: UserID) async throws -> Response {
         let body = try request.json()
-        try body.refuseFields(except: ["role", "guest", "disabled", "leave_default_groups"])
         let role: AccountRole? = try body.optional("role")
         let isGuest: Bool? = try body.optional("guest")
         let isDisabled: Bool? = try body.optional("disabled")

@@ -33,7 +33,6 @@ struct TeamRoutes: FeaturePart {
 
     private func setUp(_ request: Request) async throws -> Response {
         let body = try request.json()
-        try body.refuseFields(except: ["name", "username"])
         let former = try await node.team()
         guard let name = try name(in: body) ?? former?.name else { throw Problem.missing("name") }
         let admin = try await firstAdmin(in: body)
@@ -99,11 +98,6 @@ struct TeamRoutes: FeaturePart {
 
     private func change(_ request: Request, by caller: TeamCaller) async throws -> Response {
         let body = try request.json()
-        // The read-only fields are allowed too, because a client may send back the settings as it got them.
-        try body.refuseFields(except: [
-            "name", "logo", "registration", "registration_locked", "members_invite", "default_groups",
-            "lapsed_default_groups", "require_totp", "sign_on_needs_invite",
-        ])
         var change = ChangeTeamCommand.nothing
         change.name = try name(in: body)
         change.logo = try logo(in: body)

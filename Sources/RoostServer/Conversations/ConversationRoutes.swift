@@ -28,10 +28,6 @@ struct ConversationRoutes: FeaturePart {
 
     private func create(_ request: Request) async throws -> Response {
         let body = try request.json()
-        // A typo would silently create the wrong conversation.
-        try body.refuseFields(except: [
-            "id", "type", "name", "user_ids", "description", "visibility", "history", "slow_seconds", "members_add",
-        ])
         let type: ConversationType = try body.required("type")
         let name = try body.changedName() ?? nil
         let setup: GroupSetup = try GroupSetup(

@@ -23,7 +23,8 @@ package struct AdminAPI: HTTPService {
             .probe: [], .visitor: [pages, MemoryMiddleware(node: node, maxBytes: 8_192)],
             .observer: [admission, memory], .admin: [admission, memory, UserNameMiddleware(node: node)],
         ]
-        router = Router(routes, behind: middleware, logger: services.logger)
+        let description = APIDescription("Web/reference/admin/openapi.json", in: web)
+        router = Router(routes, behind: middleware, describedBy: description, logger: services.logger)
         dashboard = .dashboard(web)
     }
 

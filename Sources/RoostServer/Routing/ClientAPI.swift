@@ -19,11 +19,13 @@ package struct ClientAPI: HTTPService {
         let maxBody = node.configuration.limits.maxHTTPBody
         let apiKeys = APIKeyMiddleware(node: node, keys: authenticator.apiKeys, audit: AuditLog(node: node))
         let tracing = TraceMiddleware(node: node)
+        let threads = ThreadMiddleware(threads: services.threads)
         let forUsers: [any Middleware] = [
             AuthMiddleware(node: node, authenticator: authenticator, apiKeys: apiKeys, limits: limits),
             tracing,
             MemoryMiddleware(node: node, maxBytes: maxBody, memory: CallMemory(Self.largestAtOnce * maxBody)),
             TurnMiddleware(node: node, accounts: services.gate, limits: limits),
+            threads,
             UserNameMiddleware(node: node),
         ]
         let middleware: [Route.Access: [any Middleware]] = [
@@ -31,11 +33,13 @@ package struct ClientAPI: HTTPService {
             .anybody: [MemoryMiddleware(node: node, maxBytes: min(8_192, maxBody))],
             .user: forUsers, .userOrGuest: forUsers, .enrolling: forUsers,
             .apiKey: [
-                apiKeys, tracing, MemoryMiddleware(node: node, maxBytes: maxBody), UserNameMiddleware(node: node),
+                apiKeys, tracing, MemoryMiddleware(node: node, maxBytes: maxBody), threads,
+                UserNameMiddleware(node: node),
             ],
         ]
         self.node = node
-        router = Router(routes, behind: middleware, logger: services.logger)
+        let description = APIDescription("Web/reference/openapi.json", in: web)
+        router = Router(routes, behind: middleware, describedBy: description, logger: services.logger)
         admission = WebSocketAdmission(services)
         proxyWatch = services.proxyWatch
         chat = .chat(web)

@@ -34,6 +34,7 @@ package struct Request: Sendable {
     /// Set by `APIKeyMiddleware`.
     var key: APIKey?
     package let credential: CredentialMark
+    let timeOut: TimeOutMark
     /// Details that the route adds to its line in the audit log.
     package let audit = NIOLockedValueBox<String?>(nil)
     package let held = HeldMemory(nil)
@@ -44,6 +45,7 @@ package struct Request: Sendable {
     init(_ call: HTTPCall, _ logger: Logger) {
         (head, path, items, stream) = (call.head, call.path, QueryItems(call.head.uri), call.body)
         (address, credential, self.logger) = (call.address, call.credential, logger)
+        timeOut = call.timeOut
     }
 
     package var method: HTTPMethod { head.method }
@@ -100,6 +102,8 @@ struct QueryItems: Sendable {
             return (String(name), value)
         }
     }
+
+    var names: [String] { items.map(\.name) }
 
     /// A plus is a space, as forms and browsers write it.
     subscript(name: String) -> String? {

@@ -86,12 +86,6 @@ extension Request {
     }
 }
 
-extension JSONBody {
-    package func refuseFields(except known: [String]) throws(Problem) {
-        if let unknown = names.first(where: { !known.contains($0) }) { throw .invalid("there is no field \(unknown)") }
-    }
-}
-
 /// Ids as written in a list, each once, sorted.
 package func ids<Kind>(_ texts: [String], _ name: String, atMost limit: Int) throws(Problem) -> [Identifier<Kind>] {
     guard texts.count <= limit else { throw .invalid("\(name) may hold at most \(limit) ids") }

@@ -34,13 +34,20 @@ struct Router: HTTPService {
     private var longPolls: [(target: String, seconds: Int)] = []
     private let logger: Logger
 
-    /// - Parameter middleware: the middleware for each kind of access, the outermost first. Routes whose kind of access
-    ///   is not listed are not served on this port.
-    init(_ routes: [Route], behind middleware: [Route.Access: [any Middleware]], logger: Logger) {
+    /// - Parameters:
+    ///   - middleware: the middleware for each kind of access, the outermost first. Routes whose kind of access is not
+    ///     listed are not served on this port.
+    ///   - description: says which keys each changing route accepts.
+    init(
+        _ routes: [Route], behind middleware: [Route.Access: [any Middleware]],
+        describedBy description: APIDescription = APIDescription(), logger: Logger
+    ) {
         self.logger = logger
         for route in routes {
             guard let middleware = middleware[route.access] else { continue }
+            let keys = description.keys(of: route)
             let checked: Handler = {
+                try keys?.check($0)
                 do { return try await route.handler($0) } catch let error as FrameError { throw Problem(error) }
             }
             let guarded = middleware.reversed().reduce(checked) { next, item in
@@ -104,7 +111,9 @@ struct Router: HTTPService {
         request.kind = route.kind
         request.access = route.access
         request.parameters = parameters
-        guard route.kind == .light else { return try await handler(request) }
+        guard route.kind == .light else {
+            return try await TimeOutMark.$current.withValue(request.timeOut) { try await handler(request) }
+        }
         let running = countLightRequests(1)
         defer { countLightRequests(-1) }
         return try await offLoop(if: running > Self.maxLightCalls) { try await handler(request) }

@@ -70,7 +70,7 @@ package struct WebFile: Sendable {
 
 /// Where the files are: in the program, or in a directory while somebody works on them.
 package enum WebSource: Sendable {
-    case embedded(@Sendable (_ path: String) -> WebFile?, chat: VersionedChat? = nil)
+    case embedded(@Sendable (_ path: String) -> WebFile?, chat: VersionedChat?, originals: [String: Data])
     /// The repository's root. Files are read again for each request.
     case directory(String)
 
@@ -79,11 +79,19 @@ package enum WebSource: Sendable {
     /// - Parameter path: from the repository's root, or absolute for the file of a Debian package.
     func file(_ path: String) -> WebFile? {
         switch self {
-        case .embedded(let file, _): return file(path)
+        case .embedded(let file, _, _): return file(path)
         case .directory(let root):
             let folder: String = path.hasPrefix("/") ? "" : "\(root)/"
             // Refuse `..` and hidden files.
             return Self.file(path) { $0.contains("/.") ? nil : FileManager.default.contents(atPath: folder + $0) }
+        }
+    }
+
+    /// Returns a file of the repository as it is, without preparing it for browsers.
+    func original(_ path: String) -> Data? {
+        switch self {
+        case .embedded(_, _, let originals): originals[path]
+        case .directory(let root): FileManager.default.contents(atPath: "\(root)/\(path)")
         }
     }
 
@@ -115,7 +123,7 @@ package enum WebSource: Sendable {
                 return kept
             }
         }
-        return .embedded(find, chat: VersionedChat(sources))
+        return .embedded(find, chat: VersionedChat(sources), originals: sources)
     }
 }
 

@@ -19,7 +19,7 @@ struct WebPages: Sendable {
                 ("/openapi.json", "Web/reference"), ("/asyncapi.json", "Web/reference"), ("/", "Web/chat"),
             ],
             policy: "connect-src http: https: ws: wss:; img-src http: https: blob: data:; media-src http: https: blob:")
-        if case .embedded(_, let chat) = source { pages.versioned = chat }
+        if case .embedded(_, let chat, _) = source { pages.versioned = chat }
         return pages
     }
 
