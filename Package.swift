@@ -245,8 +245,9 @@ let package = Package(
             dependencies: [
                 "RoostImport", "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorage", "RoostNode",
                 "RoostHTTP", "RoostServer", "RoostFiles", "RoostPush", "RoostPreviews", "RoostMCP", "RoostVoiceCalls",
-                "RoostRoutes", "RoostOperations", "RoostTLS", "RoostTesting", nioCore, nioPosix, nioHTTP1, "CZip",
-                nioConcurrency, nioTLS, logging, crypto, .product(name: "InMemoryLogging", package: "swift-log"),
+                "RoostHooks", "RoostRoutes", "RoostOperations", "RoostTLS", "RoostTesting", nioCore, nioPosix, nioHTTP1,
+                "CZip", nioConcurrency, nioTLS, logging, crypto,
+                .product(name: "InMemoryLogging", package: "swift-log"),
                 .product(name: "NIOEmbedded", package: "swift-nio"),
                 .product(name: "X509", package: "swift-certificates"),
                 .product(name: "SwiftASN1", package: "swift-asn1"),

@@ -30,8 +30,9 @@ struct MCPRoute: FeaturePart {
             guard let secret = request.bearerToken.flatMap(AgentSecret.init) else {
                 throw Problem.unauthorized("an agent's token is needed: make one in the chat's settings")
             }
-            return try await gate.run(request, of: secret.id.uuid, verify: { try await agent(with: secret) }) {
-                agent, body in
+            return try await gate.run(
+                request, of: secret.id.uuid, verify: { try await agent(with: secret) }, owner: \.user
+            ) { agent, body in
                 var id: ByteBuffer?
                 do {
                     let message = try MCPMessage(body)
@@ -60,7 +61,7 @@ struct MCPRoute: FeaturePart {
         else {
             throw Problem.unauthorized("the token has ended: make a new one in the chat's settings")
         }
-        if token.origin == .signOn, account.validSignOn(at: node.wall()) == nil { throw Problem.signOnRequired }
+        try account.signOn.require(for: token.origin, by: account.revocations, at: node.wall())
         return Agent(services: services, account: account, token: token)
     }
 

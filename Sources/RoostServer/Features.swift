@@ -62,6 +62,7 @@ package final class Services: Sendable {
     package let log: RecentLog
     package let logger: Logger
     package let limits: CallLimits
+    let threads = RequestThreads()
     package let proxyWatch: ProxyWatch
     package let tokens: TokenAuthority
     package let gate: AccountGate

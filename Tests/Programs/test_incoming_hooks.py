@@ -1,5 +1,6 @@
 """Programs that were written for Slack post into a group."""
 
+import json
 import shutil
 import subprocess
 from pathlib import Path
@@ -83,13 +84,29 @@ def test_names_mention_members_as_in_the_chat(team, ann, bob, group, hook):
     assert [sorted(each.get("mentions", [])) for each in bob.messages(group)] == [ids for _, ids in cases]
 
 
-def test_bad_bodies_get_plain_words_and_a_long_one_is_shortened(bob, group, hook):
+def test_bad_bodies_get_plain_words(bob, group, hook):
     assert request("POST", hook["url"], b"{") == (400, b"invalid_payload")
     assert request("POST", hook["url"], {"text": " ", "blocks": []}) == (400, b"no_text")
     assert request("POST", hook["url"][:-6] + "AAAAAA", {"text": "a"}) == GONE
-    assert request("POST", hook["url"], {"text": "ж" * 40_000}) == OK
-    [message] = bob.messages(group)
-    assert message["content"].endswith("жж…")
+    assert not bob.messages(group)
+
+
+def test_a_long_text_is_split_and_repeated_once(bob, group, hook):
+    body = {"text": "<!here> " + "ж" * 70_000, "username": "n" * 81}
+    for _ in range(2):
+        assert request("POST", hook["url"], json.dumps(body, ensure_ascii=False).encode(), Idempotency_Key="1") == OK
+    parts = bob.messages(group)
+    assert "".join(part["content"] for part in parts) == "@all " + "ж" * 70_000
+    assert [part.get("mentions") for part in parts] == [["all"], None, None]
+    assert [part["meta"] for part in parts] == [{"username": "n" * 79 + "…"}] * 3
+
+
+def test_what_cannot_be_posted_whole_is_refused(bob, group, hook):
+    # Each control character takes six bytes in a message.
+    assert request("POST", hook["url"], b'{"text":"%b"}' % (b"\x01" * 200_000)) == (413, b"too_large")
+    names = {"text": "@nobody " * 500 + "@Bob", "link_names": True}
+    assert request("POST", hook["url"], names) == (400, b"too_many_mentions")
+    assert not bob.messages(group)
 
 
 def test_a_repeated_delivery_is_one_message_at_any_node(team, bob, group, hook):

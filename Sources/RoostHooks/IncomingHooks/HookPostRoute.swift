@@ -13,6 +13,8 @@ internal import RoostServer
 struct HookPostRoute: FeaturePart {
     private static let noService = Problem(.notFound, "no_service", "")
     private static let maxUsername: Int = 80
+    /// The most messages into which a long text is split.
+    private static let maxParts: Int = 16
 
     let services: Services
     private let gate: ProgramGate
@@ -26,7 +28,9 @@ struct HookPostRoute: FeaturePart {
         table.post("/hooks/:code", .anybody, .streaming) { request in
             do {
                 guard let code = request.parameters["code"].flatMap({ InviteCode($0) }) else { throw Self.noService }
-                return try await gate.run(request, of: code.id.uuid, verify: { try await hook(with: code) }) {
+                return try await gate.run(
+                    request, of: code.id.uuid, verify: { try await hook(with: code) }, owner: \.creator
+                ) {
                     try await post($1, by: $0, headers: request.head.headers)
                     return .bytes(ByteBuffer(string: "ok"), type: "text/plain")
                 }
@@ -62,40 +66,42 @@ struct HookPostRoute: FeaturePart {
             throw Problem(.badRequest, "invalid_payload", "")
         }
         guard !payload.text.isEmpty else { throw Problem(.badRequest, "no_text", "") }
-        var details = MessageDetails(mentions: try await mentions(in: payload, of: hook.conversation))
-        let username: String? = payload.username.flatMap { DisplayName.cleaned($0.cut(to: Self.maxUsername)) }
-        if payload.color != nil || username != nil {
-            details.meta =
-                JSONText.object {
-                    $0.field("color", ifPresent: payload.color)
-                    $0.field("username", ifPresent: username)
-                }.bytes
+        let limit = node.configuration.limits.maxContent
+        guard let parts = MarkdownSplitter.split(payload.text, maxBytes: limit, maxParts: Self.maxParts) else {
+            throw Problem(.payloadTooLarge, "too_large", "")
         }
+        let mentioned = try await mentions(in: payload, of: hook.conversation)
         let key: String? = (headers["idempotency-key"] + headers["x-gitea-delivery"]).first { !$0.isEmpty }
-        let id: UUID128 =
+        let firstID: UUID128 =
             if let key { .version5(namespace: hook.id.uuid, name: key.utf8) } else { await node.makeUUID() }
-        let message = ClientSend(
-            id: nil, conversation: hook.conversation, type: MarkdownWords.type, content: content(payload.text),
-            details: details.isEmpty ? nil : details)
-        _ = try await node.send(message, MessageID(id), from: Viewer(hook.user))
+        for (number, part) in parts.enumerated() {
+            // Only the first part has the mentions, so that nobody is alerted twice.
+            var details = MessageDetails(mentions: number == 0 ? mentioned : [])
+            details.meta = meta(of: payload)
+            let message = ClientSend(
+                id: nil, conversation: hook.conversation, type: MarkdownWords.type,
+                content: JSONText { $0.value(part) }.bytes, details: details.isEmpty ? nil : details)
+            let id: UUID128 = number == 0 ? firstID : .version5(namespace: firstID, name: String(number).utf8)
+            _ = try await node.send(message, MessageID(id), from: Viewer(hook.user))
+        }
+    }
+
+    private func meta(of payload: SlackPayload) -> ByteBuffer? {
+        let username: String? = payload.username.flatMap(DisplayName.cleaned(_:)).map {
+            $0.unicodeScalars.count <= Self.maxUsername ? $0 : $0.cut(to: Self.maxUsername - 1) + "…"
+        }
+        guard payload.color != nil || username != nil else { return nil }
+        return JSONText.object {
+            $0.field("color", ifPresent: payload.color)
+            $0.field("username", ifPresent: username)
+        }.bytes
     }
 
     private func mentions(in payload: SlackPayload, of conversation: ConversationID) async throws -> [UserID] {
         if payload.mentionsAll { return [.everybody] }
-        let text: String = payload.mentioned.map { "@\($0)\n\n" }.joined() + (payload.textWithNames ?? "")
+        let names: [String] = Set(payload.mentioned).sorted()
+        let text: String = names.map { "@\($0)\n\n" }.joined() + (payload.textWithNames ?? "")
         let found = try await node.mentions(in: text, of: conversation, by: nil)
         return found.everybody && payload.textWithNames != nil ? [.everybody] : found.people.map(\.user).sorted()
-    }
-
-    /// Encodes the text as a JSON string, and shortens it if it is too long for a message.
-    private func content(_ text: String) -> ByteBuffer {
-        let limit = node.configuration.limits.maxContent
-        var json = JSONText { $0.value(text) }.bytes
-        var length = text.unicodeScalars.count
-        while json.readableBytes > limit, length > 0 {
-            length = length * limit / json.readableBytes * 49 / 50
-            json = JSONText { $0.value(text.cut(to: length) + "…") }.bytes
-        }
-        return json
     }
 }

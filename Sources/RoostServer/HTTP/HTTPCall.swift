@@ -12,8 +12,18 @@ package struct HTTPCall: Sendable {
     /// The other end of the connection, which is the caller or a proxy.
     var peer = ClientAddress(nil)
     let credential = CredentialMark(false)
+    let timeOut = TimeOutMark()
 
     var path: Substring { head.path }
+}
+
+/// Tells a request's handler that the client has been sent a time-out. Cancellation does not tell that, because a
+/// handler is also cancelled when a client hangs up without waiting for the response.
+struct TimeOutMark: Sendable {
+    /// The mark of the request that the current task handles.
+    @TaskLocal static var current: TimeOutMark?
+
+    let isSet = NIOLockedValueBox(false)
 }
 
 /// A request body. Most arrive with the head; others stay unread, and cost nothing, until they are needed.

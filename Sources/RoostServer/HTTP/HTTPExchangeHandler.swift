@@ -1,3 +1,4 @@
+internal import NIOConcurrencyHelpers
 internal import NIOCore
 internal import NIOHTTP1
 internal import RoostHTTP
@@ -43,6 +44,8 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
     private var waiting = CircularBuffer<HTTPServerRequestPart>()
     /// The answer that is being worked out.
     private var work: Task<Void, Never>?
+    /// Tells `work` that it has taken too long.
+    private var timeOut: TimeOutMark?
     /// The client sends no more, or too much.
     private var inputEnded = false
     private var thrownAway = 0
@@ -214,6 +217,7 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
         var call = HTTPCall(head: head, address: port.caller(by: peer, head.headers), peer: peer)
         let service = refusal(of: call, context) ?? service
         pace.begin(call)
+        timeOut = call.timeOut
         if body.isWhole {
             call.body = .whole(body.take())
         } else {
@@ -347,6 +351,7 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
             body.fail(Problem(.requestTimeout, "timeout", "the body did not arrive in time"))
             arm(port.limits.answerMilliseconds, context)
         case .answering(let head):
+            timeOut?.isSet.set(true)
             work?.cancel()
             finish(with: .unavailable("no answer in time; the outcome is unknown"), to: head, context)
         case .waitingForHead, .gathering, .writing, .ending, .lingering: context.close(promise: nil)

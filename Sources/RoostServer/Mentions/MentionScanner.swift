@@ -6,8 +6,8 @@ internal import RoostChat
 struct MentionScanner: Sendable {
     private typealias Text = ArraySlice<Unicode.Scalar>
 
-    /// The most @ signs that are examined. Later ones are ignored, which limits the work that one text causes.
-    private static let maxSigns: Int = 500
+    /// The most @ signs that are examined, which limits the work that one text causes.
+    static let maxSigns: Int = 500
     /// The most Unicode scalars that are read after an @.
     private static let maxNameLength: Int = 260
 
@@ -19,12 +19,18 @@ struct MentionScanner: Sendable {
     private(set) var fullNames: [String] = []
     /// The mentioned single sign-on identities, of the form `issuer:subject`, as they are written.
     private(set) var identities: [String] = []
+    /// Whether all @ signs have been examined.
+    private(set) var isComplete: Bool = true
 
     init(_ markdown: String) {
         guard markdown.unicodeScalars.contains(where: \.isAtSign) else { return }
         let prose = MarkdownProse.of(markdown)
         for (ordinal, index) in prose.indices.filter({ prose[$0].isAtSign }).enumerated()
-        where candidates.count < Self.maxSigns && Self.mayBegin(after: prose[..<index]) {
+        where Self.mayBegin(after: prose[..<index]) {
+            guard candidates.count < Self.maxSigns else {
+                isComplete = false
+                return
+            }
             let rest = prose[(index + 1)...].prefix(Self.maxNameLength).prefix { $0 != "\n" }
             candidates.append((Self.folded(String(String.UnicodeScalarView(rest))), ordinal))
             if let name = Self.fullName(at: rest), !fullNames.contains(name) { fullNames.append(name) }

@@ -1,3 +1,4 @@
+internal import NIOHTTP1
 internal import RoostChat
 internal import RoostCore
 package import RoostModel
@@ -14,10 +15,10 @@ private let outsiderMilliseconds: Int = 1_000
 private let namesOfEverybody: [String] = ["here", "channel", "everyone", "all"]
 
 extension NodeService {
-    /// Finds the members whom a Markdown text from a program, such as an incoming hook, mentions. At most
-    /// `ClientSend.maxMentions` mentions are returned, and a mention of everybody counts as one of them.
+    /// Finds the members whom a Markdown text from a program, such as an incoming hook, mentions.
     /// - Parameter sender: the member who sends the text, or nil for an incoming hook, which is not a member.
-    /// - Throws: 403 if the sender is not a member, or 503 if a partition is unavailable.
+    /// - Throws: 400 for more mentions than a message can have, 403 if the sender is not a member, or 503 if a
+    ///   partition is unavailable.
     package func mentions(in markdown: String, of conversation: ConversationID, by sender: Viewer?) async throws
         -> (people: [Person], everybody: Bool)
     {
@@ -39,8 +40,8 @@ extension NodeService {
         }
         let others = await outsiders(named: scanner.fullNames, besides: known, for: sender)
         let links = await linkedAccounts(in: scanner)
-        return await offLoop { [known] in
-            scanner.mentions(among: known, outsiders: others, links: links, isGroup: !conversation.isDerived)
+        return try await offLoop { [known] in
+            try scanner.mentions(among: known, outsiders: others, links: links, isGroup: !conversation.isDerived)
         }
     }
 
@@ -53,7 +54,7 @@ extension NodeService {
         let known = Array(try await people([sender.user, peer]).values)
         let others = await outsiders(named: scanner.fullNames, besides: known, for: sender)
         let links = await linkedAccounts(in: scanner)
-        return scanner.mentions(among: known, outsiders: others, links: links, isGroup: false)
+        return try scanner.mentions(among: known, outsiders: others, links: links, isGroup: false)
     }
 
     /// Finds the accounts to which the single sign-on identities (`issuer:subject`) in the text are linked. Errors are
@@ -100,9 +101,9 @@ extension Person {
 }
 
 extension MentionScanner {
-    fileprivate func mentions(among known: [Person], outsiders: [String], links: [String: UserID], isGroup: Bool) -> (
-        people: [Person], everybody: Bool
-    ) {
+    fileprivate func mentions(among known: [Person], outsiders: [String], links: [String: UserID], isGroup: Bool) throws
+        -> (people: [Person], everybody: Bool)
+    {
         let people = known.filter { !$0.isDeleted }.sorted { $0.user < $1.user }
         let everybody: [(String, UserID)] = isGroup ? namesOfEverybody.map { ($0, .everybody) } : []
         // Later entries win. So a member who is called "here", "channel" or "everyone" takes precedence over the
@@ -117,10 +118,13 @@ extension MentionScanner {
         let guestNames: [String] = people.filter(\.isGuest).compactMap(\.name).filter { name in
             fullNames.contains { name.lowercased().hasPrefix($0.lowercased()) }
         }
-        let ids = mentioned(
-            usernames: usernames, displayNames: displayNames, outsiders: outsiders + guestNames
-        )
-        .prefix(ClientSend.maxMentions)
+        let ids = mentioned(usernames: usernames, displayNames: displayNames, outsiders: outsiders + guestNames)
+        guard isComplete, ids.count <= ClientSend.maxMentions else {
+            throw Problem(
+                .badRequest, "too_many_mentions",
+                "a message may mention \(ClientSend.maxMentions) people, and have \(Self.maxSigns) words that begin "
+                    + "with @ outside of code: send several messages")
+        }
         return (ids.compactMap { id in people.first { $0.user == id } }, ids.contains(.everybody))
     }
 }

@@ -1,3 +1,4 @@
+internal import NIOConcurrencyHelpers
 internal import RoostChat
 internal import RoostCore
 package import RoostModel
@@ -30,6 +31,10 @@ extension NodeService {
             content: message.content, order: order, details: message.details)
         command.yieldsToTimer = message.yieldsToTimer
         command.readSeq = message.readSeq
+        // A sender who gets a time-out sends again, so a message that is late already must not be posted.
+        guard now() < CallDeadline.current ?? .max, TimeOutMark.current?.isSet.value != true else {
+            throw Problem.unavailable("the request took too long, and the message was not sent: try again")
+        }
         let result = try await TraceParent.$current.withValue(message.trace ?? TraceParent.current) {
             try await apply(.send(command))
         }

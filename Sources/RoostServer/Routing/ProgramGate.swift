@@ -17,8 +17,10 @@ package struct ProgramGate: Sendable {
 
     /// Runs `handle` under the credential's limits. The request's body is read only once `verify` has accepted the
     /// credential.
+    /// - Parameter owner: returns the user who has created the credential. All of a user's programs share that user's
+    ///   threads.
     package func run<Holder: Sendable>(
-        _ request: Request, of credential: UUID128, verify: () async throws -> Holder,
+        _ request: Request, of credential: UUID128, verify: () async throws -> Holder, owner: (Holder) -> UserID,
         _ handle: (Holder, ByteBuffer) async throws -> Response
     ) async throws -> Response {
         let node = services.node
@@ -29,7 +31,9 @@ package struct ProgramGate: Sendable {
             request.credential.set(true)
             let body: ByteBuffer = try await request.stream.read(atMost: node.configuration.limits.maxHTTPBody)
             services.limits.charge(payer, calls: body.readableBytes / Self.bytesPerRequest.body)
-            let response: Response = try await node.withinHTTPTimeout { try await handle(holder, body) }
+            let response: Response = try await node.withinHTTPTimeout {
+                try await services.threads.run(for: owner(holder).uuid) { try await handle(holder, body) }
+            }
             services.limits.charge(payer, calls: response.body.readableBytes / Self.bytesPerRequest.response)
             return response
         }

@@ -16,12 +16,14 @@ package func concurrently<Item: Sendable, Result: Sendable>(
     }
 }
 
-/// Runs `body` on the cooperative pool, even in a call that otherwise stays on the event loop.
+/// Runs `body` on the cooperative pool, even in a call that otherwise stays on the event loop. A user's or an API key's
+/// work keeps to their share of the pool's threads.
 func offLoop<Value, Failure>(if isNeeded: Bool = true, _ body: () async throws(Failure) -> Value) async throws(Failure)
     -> Value
 {
     guard isNeeded else { return try await body() }
-    return try await withTaskExecutorPreference(globalConcurrentExecutor) { () async throws(Failure) -> Value in
+    let executor: any TaskExecutor = RequestThreads.executor ?? globalConcurrentExecutor
+    return try await withTaskExecutorPreference(executor) { () async throws(Failure) -> Value in
         // A task follows a new preference only when it is next resumed.
         await Task.yield()
         return try await body()
