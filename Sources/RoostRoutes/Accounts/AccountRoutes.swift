@@ -103,9 +103,7 @@ struct AccountRoutes: FeaturePart {
             let caller = try await services.tokens.verify(token)
             try await services.authenticator.requireKey(of: caller.token)
             let admin = try await services.gate.confirm(caller)
-            if caller.token.origin == .signOn, admin.validSignOn(at: node.wall()) == nil {
-                throw Problem.signOnRequired
-            }
+            try admin.signOn.require(for: caller.token.origin, by: admin.revocations, at: node.wall())
             guard caller.role == .admin else { throw Problem.forbidden("only an admin can create admins") }
             request.logger.notice(
                 "audit",

@@ -47,10 +47,8 @@ struct TurnMiddleware: Middleware {
             var request = request
             let standing = try await accounts.check(caller, onlyReading: request.isRead)
             if standing.isGuest, request.access == .user { throw Problem.closedToGuests }
-            if caller.token.origin == .signOn, request.path != "/api/logout",
-                standing.signOn.validToken(by: standing.revocations, at: node.wall()) == nil
-            {
-                throw Problem.signOnRequired
+            if request.path != "/api/logout" {
+                try standing.signOn.require(for: caller.token.origin, by: standing.revocations, at: node.wall())
             }
             request.home = standing.home
             request.authenticated?.isGuest = standing.isGuest

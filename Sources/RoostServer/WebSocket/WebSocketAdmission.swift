@@ -89,7 +89,8 @@ final class WebSocketAdmission: HTTPService {
     /// - Throws: 403 for the token of a linked device whose user has no valid single sign-on.
     private func backing(of caller: Caller) async throws(Problem) -> TokenBacking {
         guard caller.token.origin == .signOn else { return TokenBacking(signingKey: caller.signingKey) }
-        guard let signOn = try await gate.confirm(caller).validSignOn(at: node.wall()) else { throw .signOnRequired }
+        let account = try await gate.confirm(caller)
+        let signOn = try account.signOn.require(for: caller.token.origin, by: account.revocations, at: node.wall())
         return TokenBacking(signingKey: caller.signingKey, signOn: signOn)
     }
 
