@@ -643,7 +643,7 @@ export interface Invite {
 
 /** The addresses at which other programs post into a group, in Slack's format. */
 export interface Hooks {
-  /** Only this answer has the address. */
+  /** Only this answer has the address. If it fails, call it again with the same name: that makes no second hook. */
   create(name: string): Promise<Hook & { url: string }>
   list(): Promise<Hook[]>
   revoke(hookId: string): Promise<void>
@@ -1464,7 +1464,10 @@ export interface QuietHours {
 
 /** They open only `/mcp`. `create` and `list` reject with `mcp_off` if the operator lets no agents in. */
 export interface AgentTokens {
-  /** By default it may read all conversations for 90 days. `expiresIn` is in seconds. Only this answer has `token`. */
+  /**
+   * By default it may read all conversations for 90 days. `expiresIn` is in seconds. Only this answer has `token`.
+   * If it fails, call it again with the same values: that makes no second token.
+   */
   create(wanted: { name: string; scope?: 'read' | 'write'; conversationIds?: string[]; expiresIn?: number }):
     Promise<AgentToken & { token: string }>
   list(): Promise<AgentToken[]>

@@ -31,9 +31,9 @@ struct AgentSecret {
     var id: InviteID { code.id }
     var text: String { Self.prefix + code.text }
 
-    init(for user: UserID) {
+    init(_ code: InviteCode, for user: UserID) {
         self.user = user
-        code = InviteCode(to: ConversationID(user.uuid))
+        self.code = code
     }
 
     init?(_ text: String) {
@@ -78,7 +78,8 @@ struct AgentTokenRoutes: FeaturePart {
 
     private func list(of account: AccountRecord) async throws -> Response {
         var tokens: [AgentToken] = []
-        for token in account.agentTokens(validAt: node.wall()) {
+        // Two attempts of one request that run at the same time may both store the same token.
+        for token in account.agentTokens(validAt: node.wall()) where !tokens.contains(where: { $0.id == token.id }) {
             if try await services.authenticator.apiKeys.backs(token.origin) { tokens.append(token) }
         }
         return .object { $0.objects("tokens", tokens) { $0.fields(of: $1) } }
@@ -93,8 +94,6 @@ struct AgentTokenRoutes: FeaturePart {
 
     private func create(_ body: JSONBody, by caller: Caller) async throws -> Response {
         guard node.configuration.features.offersMCP else { throw Problem.mcpOff }
-        // Unknown fields are refused, because a misspelt field would silently give the token more access than intended.
-        try body.refuseFields(except: ["name", "scope", "conversation_ids", "expires_in"])
         guard let name = DisplayName.cleaned(try body.required("name")), name.unicodeScalars.count <= Self.maxName
         else {
             throw Problem.invalid("name must have 1 to \(Self.maxName) characters")
@@ -105,19 +104,50 @@ struct AgentTokenRoutes: FeaturePart {
         guard listed?.isEmpty != true else {
             throw Problem.invalid("conversation_ids must not be empty: leave it out to open all")
         }
-        let secret = AgentSecret(for: caller.user)
-        let now = node.wall() / 1_000_000
-        let end: Int64 = now + Int64(try body.optional("expires_in", in: Self.lifetimes) ?? Self.defaultLifetime)
+        let conversations: [ConversationID]? = try listed.map {
+            try ids($0, "conversation_ids", atMost: AgentToken.maxConversations)
+        }
+        let lifetime = try body.optional("expires_in", in: Self.lifetimes) ?? Self.defaultLifetime
+        let codes = try await RepeatableCode(
+            for: body, to: ConversationID(caller.user.uuid),
+            wanted: ["agent", name, scope, "\(lifetime)"] + (conversations ?? []).map(\.description), at: node)
         let account = try await services.gate.confirm(caller)
-        let stamp = try await stamp(of: secret, madeBy: caller, account, until: end)
-        let token = AgentToken(
-            id: secret.id, name: name, mayWrite: scope == "write",
-            conversations: try listed.map { try ids($0, "conversation_ids", atMost: AgentToken.maxConversations) },
-            createdAt: now, stamp: stamp)
+        if let earlier = try await token(madeBy: codes, in: account) { return response(earlier.token, earlier.secret) }
+        let now = node.wall() / 1_000_000
+        // The time is part of the secret, so that a later request with the same id cannot revive a revoked token.
+        let secret = AgentSecret(codes.make(salt: now), for: caller.user)
+        let stamp = try await stamp(of: secret, madeBy: caller, account, until: now + Int64(lifetime))
+        let added = AgentToken(
+            id: secret.id, name: name, mayWrite: scope == "write", conversations: conversations, createdAt: now,
+            stamp: stamp)
         try await node.apply(
-            ChangeAccountCommand(caller.user, .addAgent(token)),
+            ChangeAccountCommand(caller.user, .addAgent(added)),
             explaining: [.limitExceeded: .limitExceeded("you may have \(AgentToken.maxOfUser) tokens: end one first")])
-        return .object {
+        // If another attempt has run at the same time, the token that was stored first is kept.
+        if codes.isRepeatable, let first = try await token(madeBy: codes, in: services.gate.confirm(caller)),
+            first.token.id != added.id
+        {
+            try await node.apply(ChangeAccountCommand(caller.user, .removeAgent(added.id)))
+            return response(first.token, first.secret)
+        }
+        return response(added, secret)
+    }
+
+    /// Returns the first working token that an attempt of this request has created.
+    private func token(madeBy codes: RepeatableCode, in account: AccountRecord) async throws -> (
+        token: AgentToken, secret: AgentSecret
+    )? {
+        for token in account.agentTokens(validAt: node.wall()) {
+            guard let code = codes.recover(token.id, salt: token.createdAt),
+                try await services.authenticator.apiKeys.backs(token.origin)
+            else { continue }
+            return (token, AgentSecret(code, for: account.user))
+        }
+        return nil
+    }
+
+    private func response(_ token: AgentToken, _ secret: AgentSecret) -> Response {
+        .object {
             $0.fields(of: token)
             $0.field("token", secret.text)
         }

@@ -32,27 +32,40 @@ struct IncomingHookRoutes: FeaturePart {
     }
 
     private func create(in conversation: ConversationID, by user: UserID, _ request: Request) async throws -> Response {
-        let name: String = try DisplayName.required(DisplayName.cleaned(request.json().required("name")))
+        let body = try request.json()
+        let name: String = try DisplayName.required(DisplayName.cleaned(body.required("name")))
+        let codes = try await RepeatableCode(
+            for: body, to: conversation, wanted: ["hook", user.description, name], at: node)
+        let hooks = try await node.ask(IncomingHooksRead(of: conversation, for: user))
+        let creator = try await node.people([user])[user]
+        func response(_ hook: IncomingHook, _ code: InviteCode) -> Response {
+            .object {
+                $0.fields(of: hook, named: name, by: creator)
+                $0.field("url", "\(base(of: request))/hooks/\(code.text)")
+            }
+        }
+        for hook in hooks {
+            if let code = codes.recover(hook.id) { return response(hook, code) }
+        }
         // The limit is checked first, so that a refused request does not leave the hook's bot account behind.
-        guard try await node.ask(IncomingHooksRead(of: conversation, for: user)).count < IncomingHook.maxOfConversation
-        else {
+        guard hooks.count < IncomingHook.maxOfConversation else {
             throw Problem.limitExceeded("a group may have \(IncomingHook.maxOfConversation) hooks: end one first")
         }
         try services.limits.admitRegistration(from: request.address)
-        let creator = try await node.people([user])[user]
-        let code = InviteCode(to: conversation)
-        let username = IncomingHook.username(of: code.id)
+        let code = codes.make()
         let bot = IncomingHook.bot(of: code.id)
         let hook = IncomingHook(in: conversation, id: code.id, user: bot, creator: user, createdAt: node.wall())
-        try await node.createAccount(
+        let created = try await node.createAccount(
             AccountRecord(
-                user: bot, username: username, passwordHash: "", role: .user, reachability: .nobody,
-                profile: UserProfile(name: name, isBot: true), createdAt: hook.createdAt), isGuest: false)
-        try await node.apply(hook)
-        return .object {
-            $0.fields(of: hook, named: name, by: creator)
-            $0.field("url", "\(base(of: request))/hooks/\(code.text)")
+                user: bot, username: IncomingHook.username(of: code.id), passwordHash: "", role: .user,
+                reachability: .nobody, profile: UserProfile(name: name, isBot: true), createdAt: hook.createdAt),
+            isGuest: false)
+        // An earlier attempt may have created the bot. If that is disabled, its URL was revoked and must stay so.
+        if created == nil, try await node.ask(AccountRead(bot))?.disabled == true {
+            throw Problem(.conflict, "id_reused", "the hook of this request_id has been revoked: choose a new one")
         }
+        try await node.apply(hook)
+        return response(hook, code)
     }
 
     /// Returns the base of a hook's URL. That is the node's configured `client_url`, or else the URL at which this

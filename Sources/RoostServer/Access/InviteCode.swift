@@ -9,7 +9,7 @@ internal import RoostProtocol
 /// which says which partition stores the invite. A code to sign up has only the random bits, and one more byte if it
 /// makes its user a guest or an admin.
 package struct InviteCode: Sendable, Equatable {
-    private static let secretBytes = 16
+    static let secretBytes = 16
 
     package let text: String
     package let conversation: ConversationID?
@@ -33,7 +33,7 @@ package struct InviteCode: Sendable, Equatable {
         self.init(bytes: Array(bytes))
     }
 
-    private init(bytes: [UInt8]) {
+    init(bytes: [UInt8]) {
         func uuid(_ bytes: some Sequence<UInt8>) -> UUID128 {
             var buffer = ByteBuffer(bytes: bytes)
             return (try? buffer.readUUID()) ?? .zero

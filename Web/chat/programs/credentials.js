@@ -26,7 +26,7 @@ export async function credentials(store, { purpose, fields = [], describe, creat
 
   async function add() {
     const [item, texts] = await create(name.control.value.trim()).catch(error => {
-      // If only the response was lost, there is one whose secret nobody has seen. The list offers to revoke it.
+      // If only the response was lost, the list shows what was made. Creating it again then shows its secret.
       store.list().then(items => list.replaceChildren(...items.reverse().map(row)), () => {})
       throw error
     })
@@ -34,6 +34,7 @@ export async function credentials(store, { purpose, fields = [], describe, creat
     secret.dataset.id = item.id
     secret.replaceChildren(element('small', {}, t('Copy it now, and keep it secret. It cannot be shown again.')),
       ...Object.entries(texts).map(toCopy))
+    list.querySelector(`[data-id="${item.id}"]`)?.remove()
     list.prepend(row(item))
     secret.focus()
   }
@@ -49,6 +50,7 @@ export async function credentials(store, { purpose, fields = [], describe, creat
     const made = element('li', { className: 'person' },
       element('span', {}, element('strong', { className: 'clip' }, item.name), element('small', {}, describe(item))),
       element('button', { type: 'button', onclick: () => attempt(revoke()) }, t('Revoke')))
+    made.dataset.id = item.id
     return made
   }
 }
