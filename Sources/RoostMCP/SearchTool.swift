@@ -43,8 +43,7 @@ struct SearchTool: Sendable {
                 sender: senders.first?.user, part: terms.part, mentioned: terms.mentionsUser ? agent.user : nil,
                 after: terms.after ?? 0)
         }
-        let (pages, isComplete) = try await search(read)
-        let page = SearchRoutes.merge(pages, limit: Int(read.limit))
+        let page = SearchPage.joining(try await search(read), limit: Int(read.limit))
         let found = page.messages.filter { !terms.mentionsUser || !agent.account.blocked.contains($0.sender) }.sorted(
             by: Self.isNewer)
         let skipped = found.prefix(cursor.shown).count { $0.sentAt == cursor.before - 1 }
@@ -65,7 +64,6 @@ struct SearchTool: Sendable {
             $0.field("next_cursor", ifPresent: next?.text)
             $0.leftOut(
                 senders.count > 1 ? "from was taken as a username. Others have such a name too: see find_people." : nil,
-                isComplete ? nil : "The least recently active chats were not searched: name one as conversation.",
                 continuation("cursor", next?.text))
         }
     }
@@ -74,21 +72,18 @@ struct SearchTool: Sendable {
         (a.sentAt, a.conversation, a.seq) > (b.sentAt, b.conversation, b.seq)
     }
 
-    private func search(_ read: SearchRead) async throws -> (pages: [SearchPage], isComplete: Bool) {
-        if read.conversation != nil { return ([try await node.ask(read)], true) }
+    private func search(_ read: SearchRead) async throws -> [SearchPage] {
+        if read.conversation != nil { return [try await node.ask(read)] }
         // A limited token searches only its own conversations, so that not even a cursor reveals anything of others.
         if let ids = agent.token.conversations {
-            let pages = try await concurrently(agent.describe(ids)) { conversation in
+            return try await concurrently(agent.describe(ids)) { conversation in
                 var narrowed = read
                 narrowed.conversation = conversation.id
                 return try await node.ask(narrowed)
             }
-            return (pages, true)
         }
         let footprint = await node.footprint(of: agent.user)
-        let counts = try await node.gather(from: footprint) { _ in ConversationCountRead(of: read.user) }.whole()
-        let pages = try await node.gather(from: footprint) { _ in read }.whole()
-        return (pages.map(\.answer), counts.allSatisfy { $0.answer <= ReadLimits.conversations })
+        return try await node.gather(from: footprint) { _ in read }.whole().map(\.answer)
     }
 
     /// Resolves the filter `from`. The first person returned is the sender who is meant. Any further people have a name

@@ -40,4 +40,40 @@ import Testing
         world.expectWhole()
         expectAnswers()
     }
+
+    @Test(arguments: [1, 7, 50] as [UInt32]) func theCursorGoesThroughAllConversations(limit: UInt32) throws {
+        let world = try World(seed: 1, nodes: 1, partitions: 1) { $0.searches = true }
+        let groups = try (0..<205).map { _ in try world.conversation(.group, "ada", "bob") }
+        // The first group is the most recently active one, but also has the oldest message.
+        let written = [groups[0], groups[1], groups[2], groups[104], groups[105], groups[204], groups[0]]
+        for group in written.prefix(3) { try world.write(in: group, by: "ada") }
+        for group in groups.dropFirst(3) {
+            if written.contains(group) { try world.write(in: group, by: "ada") }
+            try world.write(in: group, by: "bob")
+        }
+        try world.write(in: groups[0], by: "ada")
+        var read = SearchRead(for: "hi", by: try world.user("bob"), in: nil, before: .max, limit: limit)
+        read.filter = SearchFilter(sender: try world.user("ada"), part: nil, mentioned: nil, after: 0)
+        var found: [ConversationID] = []
+        for _ in 0..<20 {
+            let page = try world.read(read).get()
+            found += page.messages.map(\.conversation)
+            guard let reached = page.reached else { break }
+            read.before = reached
+        }
+        #expect(found == written.reversed())
+    }
+
+    @Test func theEndOfALongTextAndOfALongWordIsSearched() throws {
+        let world = try World(seed: 1, nodes: 1, partitions: 1) { $0.searches = true }
+        let group = try world.conversation(.group, "ada", "bob")
+        let ada = try world.device("ada", "phone")
+        let stem = String(repeating: "ab", count: 50)
+        ada.send(to: group, (0..<8_000).map { "w\($0)" }.joined(separator: " ") + " needle \(stem)x")
+        #expect(world.run(10_000) { ada.outbox.isEmpty })
+        let counts = try ["needle", stem + "x", stem + "y"].map {
+            try world.read(SearchRead(for: $0, by: ada.user, in: nil, before: .max, limit: 10)).get().messages.count
+        }
+        #expect(counts == [1, 1, 0])
+    }
 }

@@ -13,8 +13,6 @@ extension ServerFeature {
 package struct SearchRoutes: FeaturePart {
     /// Unicode scalars of a query.
     private static let maxLength = 256
-    /// Contents in one answer, which always fits one message. Each is folded for its excerpt.
-    private static let maxBytes = 256 << 10
     private static let maxWords = 64
     private static let maxFound: UInt32 = 50
 
@@ -46,7 +44,7 @@ package struct SearchRoutes: FeaturePart {
         let named = read.request.partition(count: node.configuration.partitions)
         let pages = await node.gather(from: named.map { [$0] } ?? footprint) { [read] _ in read }
         let isIncomplete = try request.isIncomplete(pages.failure)
-        let page = Self.merge(pages.value.map(\.answer), limit: Int(limit))
+        let page = SearchPage.joining(pages.value.map(\.answer), limit: Int(limit))
         return .object {
             $0.objects("messages", page.messages.filter { !blocked.contains($0.sender) }) { json, message in
                 message.writeFields(to: &json)
@@ -93,18 +91,5 @@ package struct SearchRoutes: FeaturePart {
             throw .invalid("\(name) must be UNIX seconds")
         }
         return Timestamps.microseconds(seconds)
-    }
-
-    /// Goes back only as far as every partition has searched, or the results would have gaps.
-    package static func merge(_ pages: [SearchPage], limit: Int) -> SearchPage {
-        var reached = pages.compactMap(\.reached).max()
-        let found = pages.flatMap(\.messages).sorted { $0.sentAt > $1.sentAt }
-        var room = maxBytes
-        let fitting = found.prefix(limit).prefix { message in
-            defer { room -= message.payloadBytes }
-            return room > 0
-        }
-        if fitting.count < found.count, let last = fitting.last { reached = max(reached ?? 0, last.sentAt) }
-        return SearchPage(messages: found.filter { $0.sentAt >= reached ?? 0 }, reached: reached)
     }
 }

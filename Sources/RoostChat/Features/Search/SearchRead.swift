@@ -36,14 +36,24 @@ package struct SearchRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package func answer(in replica: ReplicaView) -> ReadStep<SearchPage> {
         guard replica.searches else { return .refuse(.unavailable) }
         let state = replica.state
-        // Unless a conversation is named, only the user's most recently active conversations are searched.
-        var conversations = state.conversations(of: user, limit: ReadLimits.conversations).map(\.conversation)
-        if let conversation {
-            guard state.lastSeq(of: conversation) != nil else { return .refuse(.noConversation(conversation)) }
-            guard !state.readableRanges(user, conversation).isEmpty else { return .refuse(.notMember) }
-            conversations = [conversation]
+        guard let conversation else {
+            return search(state.allConversations(of: user)[...], adding: SearchPage(), in: replica)
         }
-        guard !conversations.isEmpty else { return .answer(SearchPage()) }
+        guard state.lastSeq(of: conversation) != nil else { return .refuse(.noConversation(conversation)) }
+        guard !state.readableRanges(user, conversation).isEmpty else { return .refuse(.notMember) }
+        return search(
+            [ConversationPlace(activeAt: .max, conversation: conversation)], adding: SearchPage(), in: replica)
+    }
+
+    /// Searches the conversations, which are sorted by their last activity, in steps of `ReadLimits.conversations`.
+    /// Other users' reads run between the steps. The search ends when the remaining conversations are too old to have a
+    /// message for this page.
+    private func search(_ places: ArraySlice<ConversationPlace>, adding found: SearchPage, in replica: ReplicaView)
+        -> ReadStep<SearchPage>
+    {
+        let oldest = max(found.reached ?? .min, filter?.after ?? .min)
+        guard let first = places.first, first.activeAt >= oldest else { return .answer(found) }
+        let conversations = places.prefix(ReadLimits.conversations).map(\.conversation)
         let query = SearchQuery(
             partition: replica.partition, text: text,
             readers: conversations.compactMap { replica.reader(of: $0, for: user) }, before: before,
@@ -53,8 +63,11 @@ package struct SearchRead: Sendable, Equatable, DeclaredRead, WireRecord {
             try? store.indexMessages(for: query, maxBytes: Self.indexedFirst)
             return try store.search(query)
         } then: { page, replica in
-            .answer(
-                SearchPage(messages: page.messages.filter { replica.state.shows($0, to: user) }, reached: page.reached))
+            let shown = SearchPage(
+                messages: page.messages.filter { replica.state.shows($0, to: user) }, reached: page.reached)
+            return search(
+                places.dropFirst(conversations.count), adding: .joining([found, shown], limit: query.limit), in: replica
+            )
         }
     }
 
@@ -74,6 +87,23 @@ package struct SearchPage: Sendable, Equatable, WireRecord {
     }
 
     package static var fields: some WireFields<Self> { FieldList({ ($0.messages, $0.reached) }, Self.init) }
+
+    /// The most bytes of contents in a joined page, which always fits one message. Each is folded for its excerpt.
+    private static let maxBytes: Int = 256 << 10
+
+    /// Joins the pages of different conversations. The result goes back only as far as every page does, so that it has
+    /// no gaps.
+    package static func joining(_ pages: [SearchPage], limit: Int) -> SearchPage {
+        var reached = pages.compactMap(\.reached).max()
+        let found = pages.flatMap(\.messages).sorted { $0.sentAt > $1.sentAt }
+        var room = maxBytes
+        let fitting = found.prefix(limit).prefix { message in
+            defer { room -= message.payloadBytes }
+            return room > 0
+        }
+        if fitting.count < found.count, let last = fitting.last { reached = max(reached ?? 0, last.sentAt) }
+        return SearchPage(messages: found.filter { $0.sentAt >= reached ?? 0 }, reached: reached)
+    }
 }
 
 /// What a user looks for in a partition.

@@ -43,6 +43,13 @@ extension PartitionState {
         return first.take()
     }
 
+    /// Returns all conversations in the user's list, most recently active first.
+    func allConversations(of user: UserID) -> [ConversationPlace] {
+        var places: [ConversationPlace] = []
+        forEachConversation(of: user) { if $0.isListed(for: user, isPinned: nil) { places.append($0.place) } }
+        return places.sorted()
+    }
+
     /// Conversations with something that the user may read, or could, in which something was sent after `stamp`: by id,
     /// from `first` on; of `wanted` only, where there are any.
     package func changedConversations(
@@ -107,6 +114,8 @@ extension PartitionState {
     package func isLarge(_ conversation: ConversationID) -> Bool {
         memberCount(of: conversation) > StateLimits.largeConversation
     }
+
+    func isHuge(_ conversation: ConversationID) -> Bool { memberCount(of: conversation) > StateLimits.hugeConversation }
 
     /// Calls `body` for the members above `user`, in order, until it returns false. Former members are included if
     /// anybody has left since `seq`.

@@ -8,6 +8,9 @@ package struct StateLimits: Sendable, Equatable {
     package var members: Int
     /// With more members than this, signals go out in steps, and news goes only to those whom it concerns.
     package static let largeConversation = 1_024
+    /// With more members than this, sessions are not told of new profiles, of receipts that they have missed, or of
+    /// counts that retention has changed. It is the default of `max_members`.
+    static let hugeConversation: Int = 4_096
     /// How many separate memberships one user may have in a conversation.
     package var memberships: Int
     /// Conversations of this partition that a user has created.
