@@ -332,6 +332,9 @@ import Testing
                 ]
             }
             let connection = try await server.connect()
+            let unknown = try await connection.call("GET", "/api/presence/\(bob.id)", token: bob.token)
+            #expect(unknown.text.contains(#""status":"offline","last_online":null"#))
+            server.node.state.withLockedValue { $0.lastOnline[DeviceID(validated: "old")] = 1_000_000 }
             let own = try await connection.call("GET", "/api/presence/\(bob.id)", token: bob.token)
             #expect(
                 own.text

@@ -80,6 +80,7 @@ import Testing
             #expect(list.map { $0["status"] as? String } == ["online", "offline"])
             #expect(list.map { $0["node_id"] as? String } == ["node-2", nil])
             #expect(list[1]["last_online"] as? String == "1970-01-01T00:00:02.000000Z")
+            #expect(list[1]["approximate"] as? Bool == true)
             #expect(list[1]["created_at"] as? String == "1970-01-01T00:00:01.000000Z")
 
             let phone = try await server.token(of: user.id, device: DeviceID(validated: "phone"))

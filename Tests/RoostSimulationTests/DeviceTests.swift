@@ -91,6 +91,22 @@ import Testing
         world.expectAgreement()
     }
 
+    @Test(arguments: [false, true]) func oneThatGetsPushesIsEvictedLast(othersStay: Bool) throws {
+        let world = try World(seed: 1) { $0.limits.maxDevicesPerUser = 2 }
+        let phone = try RegisterDeviceCommand(user: world.user("bob"), device: DeviceID(validated: "phone"), startAt: 0)
+        #expect(world.propose(Command(SubscribePushCommand(phone, PushSubscription(.webhook, token: "t")))) == .done)
+        for number in 1...3 {
+            let bot = try world.device("bob", "run\(number)", at: world.node(number)) {
+                $0.reconnects = false
+                $0.token = TokenStamp(
+                    id: UUID128(high: 7, low: UInt64(number)), generation: 0, expires: 100_000_000_000)
+            }
+            if !othersStay { bot.disconnect() }
+            world.run(1_000)
+        }
+        #expect(try devices(of: "bob", in: world) == ["phone", "run3"])
+    }
+
     @Test(arguments: World.seeds(3)) func whereAllAreConnectedTheOldestIsSignedOut(seed: UInt64) throws {
         let world = try World(seed: seed) { $0.limits.maxDevicesPerUser = 2 }
         // Each at another node: one lets nobody open more sessions at once than they may have devices.

@@ -63,6 +63,35 @@ import Testing
         world.expectAgreement()
     }
 
+    /// Bob's first session is at the last node, and his second and latest at the first node, which then restarts.
+    @Test(arguments: [1, 3], [false, true]) func lastSeenIsRightOrLeftOutAfterARestart(nodes: Int, crashes: Bool) throws
+    {
+        let world = try World(seed: 1, nodes: nodes)
+        try world.write(in: try world.conversation(.group, "ada", "bob"), by: "bob")
+        let bob = try world.device("bob", "phone", at: world.node(nodes)) { $0.reconnects = false }
+        bob.disconnect()
+        world.run(5_000)
+        bob.connect(to: world.node(1))
+        world.run(60_000)
+        let left = SimulationClock.begin + Int64(world.cluster.executor.now / 1_000)
+        let first = try #require(world.cluster.running[world.node(1)]).node
+        if !crashes { _ = world.cluster.await { await first.drain() } }
+        world.cluster.kill(world.node(1))
+        try world.cluster.start(world.node(1))
+        world.run(20_000)
+        for number in 1...nodes {
+            let ada = try world.device("ada", "d\(number)", at: world.node(number))
+            ada.watch([bob.user])
+            world.run(6_000)
+            guard case .offline(let last)? = ada.session?.presence[bob.user] else {
+                Issue.record("node \(number) does not say that Bob is offline")
+                continue
+            }
+            #expect(
+                number == 1 ? last == nil : abs((last ?? 0) - left) < 2_000_000, "node \(number): \(last ?? 0) \(left)")
+        }
+    }
+
     @Test(arguments: World.seeds(2)) func whoHidesWhenHeWasLastOnlineIsHidden(seed: UInt64) throws {
         let world = try World(seed: seed)
         try world.write(in: try world.conversation(.group, "ada", "bob", "eve"), by: "bob", "eve")

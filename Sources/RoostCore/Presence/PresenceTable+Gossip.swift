@@ -44,7 +44,7 @@ extension PresenceTable {
     /// `wall` is microseconds since 1970.
     package mutating func memberChanged(_ state: MemberState, wall: Int64, into actions: inout [Action]) {
         guard state.node != me, state.isHeard else { return }
-        guard let index = part(of: state.node, epoch: state.epoch, into: &actions) else { return }
+        guard let index = part(of: state.node, epoch: state.epoch, wall: wall, into: &actions) else { return }
         let hide = (state.status == .dead || state.status == .left) && !limits.planted.contains(.deadShown)
         guard hide == parts[index].isVisible else { return }
         parts[index].hiddenSince = hide ? wall : nil
@@ -75,7 +75,9 @@ extension PresenceTable {
     }
 
     /// A node's part for an epoch. Creates it if new, resets it for a higher epoch, and returns nil for an older epoch.
-    private mutating func part(of node: NodeID, epoch: Epoch, into actions: inout [Action]) -> Int? {
+    /// - Parameter wall: the time at which the devices of a node count as gone, if it has restarted before it was missed.
+    private mutating func part(of node: NodeID, epoch: Epoch, wall: Int64? = nil, into actions: inout [Action]) -> Int?
+    {
         guard node != me else { return nil }
         let index = position(of: node)
         guard index < parts.count, partNodes[index] == node else {
@@ -89,7 +91,7 @@ extension PresenceTable {
         let former = parts[index]
         parts[index] = PresencePart(node: node, epoch: epoch)
         if limits.planted.contains(.partOutlivesLife) { parts[index].table = former.table }
-        if let ended = former.hiddenSince {
+        if let ended = former.hiddenSince ?? wall {
             for entry in former.table.entries { lastOnlineTimes.note(PresenceKey(entry), at: ended) }
         }
         if former.isVisible && former.table.count > 0 { actions.append(.partChanged(node)) }

@@ -130,7 +130,7 @@ extension Node: NodeService {
     }
 
     package func lastOnline(user: UserID, device: DeviceID) async -> Int64? {
-        gossip.presence.lastOnline(user: user, device: device)
+        gossip.lastOnline(user, device)
     }
 
     // MARK: Signing keys

@@ -106,7 +106,7 @@ struct DeviceLinkClaimRoutes: FeaturePart {
         for _ in 0..<Self.maxEvictions where result == .rejected(.limitExceeded) {
             let devices = try await node.ask(DevicesRead(of: link.user)) ?? []
             let others = devices.filter { $0.device != link.approval?.device }
-            guard let eviction = await node.eviction(among: others, of: link.user) else { break }
+            guard let eviction = try await node.eviction(among: others, of: link.user) else { break }
             try await node.apply(eviction)
             result = await node.propose(registration)
         }

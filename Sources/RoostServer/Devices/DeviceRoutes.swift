@@ -1,4 +1,5 @@
 package import RoostChat
+internal import RoostCore
 package import RoostModel
 internal import RoostNode
 internal import RoostProtocol
@@ -34,7 +35,8 @@ struct DeviceRoutes: FeaturePart {
                 json.field("created_at", Timestamps.rfc3339(row.record.createdAt))
                 json.field("status", row.node == nil ? "offline" : "online")
                 json.field("node_id", row.node?.name)
-                json.field("last_online", Timestamps.rfc3339(row.last))
+                json.field("last_online", Timestamps.rfc3339(row.last ?? row.record.seenAt))
+                if row.last == nil { json.field("approximate", true) }
                 json.field("signed_in", row.node != nil || !signedOut.contains(row.record.device))
                 guard let origin = origins.first(where: { $0.device == row.record.device })?.origin else {
                     return json.field("came_by", "sign_in")
@@ -113,8 +115,8 @@ struct DeviceRoutes: FeaturePart {
     }
 }
 
-/// A device, the node it is connected to, if any, and when it was last online.
-typealias DeviceWhereabouts = (record: DeviceRecord, node: NodeID?, last: Int64)
+/// A device, the node it is connected to, if any, and when it was last online, if this node knows that.
+typealias DeviceWhereabouts = (record: DeviceRecord, node: NodeID?, last: Int64?)
 
 extension NodeService {
     func whereabouts(of devices: [DeviceRecord], _ user: UserID) async -> [DeviceWhereabouts] {
@@ -123,16 +125,18 @@ extension NodeService {
         for record in devices.sorted(by: { $0.device < $1.device }) {
             let node = online.first { $0.device == record.device }?.node
             let last = node == nil ? await lastOnline(user: user, device: record.device) : wall()
-            rows.append((record, node, last ?? record.seenAt))
+            rows.append((record, node, last))
         }
         return rows
     }
 
     /// Returns the command that evicts one of a user's devices, or nil if `devices` is empty.
-    package func eviction(among devices: [DeviceRecord], of user: UserID) async -> Command? {
+    package func eviction(among devices: [DeviceRecord], of user: UserID) async throws -> Command? {
+        let home = PartitionID(of: user.uuid, count: configuration.partitions)
+        let pushed = try await ask(PushRecipientsRead(among: [user]), of: home)
         let away = await whereabouts(of: devices, user).filter { $0.node == nil }
-        return Command.evicting(oneOf: devices, keeping: nil) { record in
-            away.first { $0.record.device == record.device }.map { max($0.last, record.seenAt) }
+        return Command.evicting(oneOf: devices, sparing: pushed.first, keeping: nil) { record in
+            away.first { $0.record.device == record.device }.map { max($0.last ?? 0, record.seenAt) }
         }
     }
 }

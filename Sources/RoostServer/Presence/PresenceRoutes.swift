@@ -41,7 +41,7 @@ struct PresenceRoutes: FeaturePart {
             // A refusal would give a block away.
             let isBlocked = try await node.ask(WelcomesRead(by: [user], of: caller.user), of: partition).contains(
                 where: \.isBlocked)
-            let last = isHidden || isBlocked ? nil : rows.map(\.last).max()
+            let last = isHidden || isBlocked ? nil : rows.compactMap(\.last).max()
             let isOnline = !isBlocked && rows.contains { $0.node != nil }
             return .json {
                 $0.objects([isOnline]) { json, isOnline in
@@ -56,7 +56,7 @@ struct PresenceRoutes: FeaturePart {
                 json.field("device_id", row.record.device.text)
                 json.field("node_id", row.node?.name)
                 json.field("status", row.node == nil ? "offline" : "online")
-                json.field("last_online", Timestamps.rfc3339(row.last))
+                json.field("last_online", row.last.map(Timestamps.rfc3339))
                 if isQuiet { json.field("quiet", true) }
             }
         }

@@ -26,6 +26,8 @@ final class FakeNode: NodeService {
         /// Partition 0 does not answer.
         var keysUnknown = false
         var presence: [PresenceView] = []
+        /// When the offline devices disconnected, as far as the node knows.
+        var lastOnline: [DeviceID: Int64] = [:]
         var located: (partition: Int, location: MessageLocation)?
         var replicas: [NodeID: ReplicaStatus] = [:]
         /// Of other nodes, in JSON.
@@ -378,7 +380,9 @@ final class FakeNode: NodeService {
             return Array(users.sorted().prefix(limit))
         }
     }
-    func lastOnline(user: UserID, device: DeviceID) async -> Int64? { nil }
+    func lastOnline(user: UserID, device: DeviceID) async -> Int64? {
+        state.withLockedValue { $0.lastOnline[device] }
+    }
     func metrics() async -> MetricsView {
         MetricsView(families: [
             MetricsView.Family(

@@ -110,12 +110,14 @@ final class Entrance: NodePart {
             session: SessionID(life.generator.next()), isLimited: node.isolation.isIsolated)
     }
 
-    /// Makes room for a new device of a user who has too many. It evicts the device that has been away longest or, if
-    /// all are connected, signs out the oldest.
+    /// Makes room for a new device of a user who has too many. `Command.evicting` chooses the device that must go.
     private func makeRoom(for request: SessionRequest, at node: isolated Node) async -> Bool {
         let user = request.user
-        guard case .success(let devices?) = await node.read(DevicesRead(of: user)) else { return false }
-        let eviction = Command.evicting(oneOf: devices, keeping: request.token?.id) { record in
+        guard case .success(let devices?) = await node.read(DevicesRead(of: user)),
+            case .success(let pushed) = await node.read(
+                PushRecipientsRead(among: [user]), of: context.partition(of: user))
+        else { return false }
+        let eviction = Command.evicting(oneOf: devices, sparing: pushed.first, keeping: request.token?.id) { record in
             guard !gossip.isOnline(user, record.device) else { return nil }
             return max(record.seenAt, gossip.presence.lastOnline(user: user, device: record.device) ?? 0)
         }

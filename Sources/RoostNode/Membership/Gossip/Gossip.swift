@@ -22,6 +22,8 @@ final class Gossip: NodePart {
     private var disks: [NodeID: StoreID] = [:]
     /// The peers that were last logged as unresponsive.
     private var silent: Set<NodeID> = []
+    /// When this process started, in nanoseconds on the node's clock.
+    private let startedAt: UInt64
 
     init(_ life: NodeLife, _ links: Links, _ replicas: Replicas, _ users: Users, seeds: [NodeAddress]) {
         self.life = life
@@ -29,6 +31,7 @@ final class Gossip: NodePart {
         self.replicas = replicas
         self.users = users
         let context = life.context
+        startedAt = context.clock.now()
         let configuration = life.context.configuration
         swim = Swim(
             me: context.id, epoch: life.facts.epoch, address: configuration.node(context.id)?.peerAddress ?? "",
@@ -171,6 +174,14 @@ final class Gossip: NodePart {
 
     func isOnline(_ user: UserID, _ device: DeviceID) -> Bool {
         presence.sessions(of: user).contains { $0.entry.device == device }
+    }
+
+    /// Returns when an offline device disconnected, in microseconds since 1970, or nil if that was before this process
+    /// started. Peers report some earlier times too, but the device may have had a later session that they have not
+    /// reported, such as one at this node.
+    func lastOnline(_ user: UserID, _ device: DeviceID) -> Int64? {
+        let start = context.clock.wall() - Int64(clamping: (now - startedAt) / 1_000)
+        return presence.lastOnline(user: user, device: device).flatMap { $0 >= start ? $0 : nil }
     }
 
     func announce(_ device: Device) {

@@ -158,7 +158,7 @@ final class Watchers: NodePart {
     }
 
     /// Reads when these users were last seen. If a read fails, their presence frames omit the time until a later read
-    /// succeeds.
+    /// succeeds. The log's own times are up to a day too early, so only those that this node has witnessed are shown.
     private func readLastSeen(_ users: [UserID]) {
         for (partition, some) in batches(of: users) {
             leaders.ask(LastSeenRead(of: some), of: partition, callback { $0.lastSeenRead(some, $1) })
@@ -169,9 +169,7 @@ final class Watchers: NodePart {
         var times: [UserID: Int64] = [:]
         if case .success(let found) = result {
             for entry in found where !entry.isHidden {
-                times[entry.user] = entry.devices.map { device in
-                    gossip.presence.lastOnline(user: entry.user, device: device.device) ?? device.seenAt
-                }.max()
+                times[entry.user] = entry.devices.compactMap { gossip.lastOnline(entry.user, $0.device) }.max()
             }
         }
         if case .failure = result { unseen.formUnion(users) }
