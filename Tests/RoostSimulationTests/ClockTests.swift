@@ -44,6 +44,19 @@ import Testing
         #expect(zip(stamps, stamps.dropFirst()).allSatisfy { $0 < $1 }, "seed \(seed): sent_at runs backwards")
     }
 
+    @Test(arguments: World.seeds(8)) func aPausedNodeDoesNotTakeOldReportsForAWrongClock(seed: UInt64) throws {
+        let world = try World(seed: seed)
+        world.load(try world.busy(), milliseconds: 3_000)
+        world.cluster.pause(world.node(1))
+        world.run(30_000)
+        world.cluster.resume(world.node(1))
+        for _ in 0..<500 {
+            world.run(10)
+            let skew = try #require(world.cluster.onNode(world.node(1)) { $0.clockSkew })
+            try #require(abs(skew) < 1_000_000, "seed \(seed)")
+        }
+    }
+
     /// One that starts an hour ahead, and leads.
     @Test(arguments: World.seeds(2)) func aClockThatWasWrongFromTheStart(seed: UInt64) throws {
         let world = try World(seed: seed)

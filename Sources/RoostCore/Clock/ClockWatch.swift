@@ -18,8 +18,12 @@ package struct ClockWatch: Sendable {
     package init(bound: Int64) { self.bound = max(1, bound) }
 
     /// Records a peer's wall clock. Network delay counts as clock error.
-    package mutating func heard(_ wall: Int64, from node: NodeID, now: UInt64) {
-        offsets[node] = (wall - Int64(clamping: now / 1_000), now)
+    /// - Parameter mayBeOld: whether the report may have waited for long, which makes the peer's clock look behind. It
+    ///   is then ignored if it would set that clock back.
+    package mutating func heard(_ wall: Int64, from node: NodeID, now: UInt64, mayBeOld: Bool = false) {
+        let offset = wall - Int64(clamping: now / 1_000)
+        if mayBeOld, let known = offsets[node], offset < known.offset { return }
+        offsets[node] = (offset, now)
         settle(now)
     }
 

@@ -5,13 +5,22 @@ internal import Synchronization
 
 /// Compares this node's wall clock with its peers' clocks, so that one wrong clock cannot corrupt timestamps.
 final class ClusterClock {
+    /// The process was paused if it has not run for this many nanoseconds. `compare` makes it run every second.
+    private static let shortestPause: UInt64 = 2_000_000_000
+    /// For how many nanoseconds after a pause the node may still be reading frames that have waited in its sockets.
+    private static let catchUpTime: UInt64 = 3_000_000_000
+
     private let context: NodeContext
     private let links: Links
     private var clocks: ClockWatch
+    /// When the process last ran, and until when it catches up with a pause, in nanoseconds on the node's clock.
+    private var ranAt: UInt64
+    private var caughtUpAt: UInt64 = 0
 
     init(_ context: NodeContext, _ links: Links) {
         self.context = context
         self.links = links
+        ranAt = context.clock.now()
         clocks = ClockWatch(bound: Int64(context.configuration.timing.clockBoundMilliseconds) * 1_000)
     }
 
@@ -44,11 +53,19 @@ final class ClusterClock {
     }
 
     func received(_ wall: WallClock, from node: NodeID) {
-        clocks.heard(wall.microseconds, from: node, now: context.clock.now())
+        noteRunning()
+        clocks.heard(wall.microseconds, from: node, now: ranAt, mayBeOld: ranAt < caughtUpAt)
+    }
+
+    private func noteRunning() {
+        let now = context.clock.now()
+        if now > ranAt + Self.shortestPause { caughtUpAt = now + Self.catchUpTime }
+        ranAt = now
     }
 
     /// Compares the clocks, and logs when this node's clock goes wrong or recovers. Called once a second.
     func compare() {
+        noteRunning()
         let skew = skew
         context.clockCorrection.store(abs(skew) > clocks.bound ? skew : 0, ordering: .relaxed)
         // A wrong clock counts as right again only within half the bound, so that a clock near the limit does not flood
