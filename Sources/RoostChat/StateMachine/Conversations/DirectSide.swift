@@ -52,6 +52,8 @@ package protocol DirectSideStore {
     /// `next` is nil on the last page.
     func directSides(partition: PartitionID, after id: ConversationID?, limit: Int) throws(StoreError)
         -> (sides: [DirectSide], next: ConversationID?)
+    /// Returns the sides of the newest `limit` direct conversations, unless they were created before `time`.
+    func directSides(partition: PartitionID, createdSince time: Int64, limit: Int) throws(StoreError) -> [DirectSide]
 }
 
 /// Returns the given sides as they should be according to their users' accounts. A side without an account is returned
