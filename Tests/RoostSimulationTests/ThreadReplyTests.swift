@@ -58,6 +58,40 @@ import Testing
         world.expectWhole()
     }
 
+    /// Until all nodes are upgraded, the former rule applies, by which nobody follows in a large group.
+    @Test(arguments: [6, 7] as [UInt16]) func mentioningEverybodyReachesAllOfALargeGroup(version: UInt16) throws {
+        let world = try World(seed: 1, partitions: 1) { $0.speaks = version }
+        let group = try world.conversation(.group, "ada", "bob")
+        try world.write(in: group, by: "ada")
+        try world.addCrowd(2_000, to: group, by: "ada")
+        try post(reply(to: 1, in: group, mentions: [.everybody]), by: world.device("ada", "phone"), in: world)
+        let seen = try thread(1, in: group, of: "bob", world)
+        #expect(seen.isFollowing == (version == 7) && seen.mentions == (version == 7 ? 1 : 0))
+        world.expectAgreement()
+    }
+
+    @Test func noMarkIsDroppedWhenManyThreadsAreReadAtOnce() throws {
+        let world = try World(seed: 1, nodes: 1, partitions: 1) { $0.limits.messagesPerSecondUser = 1_000 }
+        let group = try world.conversation(.group, "ada", "bob")
+        let roots: ClosedRange<UInt64> = 1...300
+        for _ in roots { try world.write(in: group, by: "bob") }
+        let ada = try world.device("ada", "phone")
+        for root in roots { try post(reply(to: root, in: group), by: ada, in: world) }
+        let bob = try world.device("bob", "phone")
+        let unread = ThreadsRead(user: bob.user, after: nil, limit: 1_000, onlyUnread: true, withRoots: false)
+        #expect(try world.read(unread).get().threads.count == roots.count)
+        let user = bob.user
+        world.cluster.onNode(world.node(1)) { node in
+            for root in roots {
+                var mark = ClientRead(group, seq: 2 * roots.upperBound)
+                mark.thread = root
+                node.features.threads.noteRead(mark, by: user, knowsThreads: true)
+            }
+        }
+        world.run(1_000)
+        #expect(try world.read(unread).get().threads.isEmpty)
+    }
+
     @Test func aRefusalNamesTheFieldThatIsWrong() throws {
         let world = try World(seed: 1, partitions: 1)
         let group = try world.conversation(.group, "ada", "bob")

@@ -233,6 +233,34 @@ extension LedGroup {
         }
     }
 
+    @Test mutating func allFollowedThreadsAreCountedAndListedBehindManyOtherReplies() throws {
+        let roots: ClosedRange<UInt64> = 1...1_001
+        for _ in roots.dropFirst() { group.send(by: ada) }
+        group.send(by: bob)
+        var details = MessageDetails()
+        details.thread = try group.read(ThreadRootRead(conversation: group.id, seq: 1, user: bob))
+        for root in roots {
+            details.thread?.root = root
+            group.send(by: bob, details)
+        }
+        details.thread = try group.read(ThreadRootRead(conversation: group.id, seq: roots.upperBound + 1, user: bob))
+        for _ in 0..<10_000 { group.send(by: bob, details) }
+        #expect(try group.counts(ada) == [1, 0, 1_001])
+        for onlyUnread in [true, false] {
+            var read = ThreadsRead(user: ada, after: nil, limit: 1_000, onlyUnread: onlyUnread, withRoots: false)
+            read.after = try group.read(read).threads.last?.place
+            #expect(try group.read(read).threads.map(\.seq) == [1])
+        }
+        group.apply(FollowThreadCommand(conversation: group.id, root: 1_002, user: ada, isFollowing: true))
+        for _ in 0..<10_000 { group.send(by: bob, details) }
+        #expect(try group.counts(ada) == [1, 0, 11_001] && group.read(BadgesRead(of: [ada])) == [11_002])
+        let root = try #require(try group.thread(1_002, ada).root)
+        #expect(root.details?.replies?.count == 20_000)
+        try group.change(.delete, 2_004, by: bob)
+        let changed = try #require(try group.thread(1_002, ada).root)
+        #expect(changed.details?.replies?.count == 19_999 && changed.revision > root.revision)
+    }
+
     @Test mutating func aRootsRevisionRisesWithAllThatItsReaderIsShown() throws {
         var revisions: [UInt64] = []
         func note() throws {

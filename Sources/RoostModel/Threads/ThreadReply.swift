@@ -12,6 +12,9 @@ public struct ThreadReply: Sendable, Equatable {
     /// Whether the rules of peer protocol 4 apply to this reply. Under those rules more users begin to follow the
     /// thread, such as all members when the reply mentions everybody.
     package var isRevised: Bool = false
+    /// Whether the rule of peer protocol 7 applies to this reply: mentioning everybody makes all members follow the
+    /// thread, however many there are. Before that version, nobody did in a large conversation.
+    package var reachesAll: Bool = false
 
     public init(root: UInt64, isAlsoInMain: Bool = false) {
         self.root = root

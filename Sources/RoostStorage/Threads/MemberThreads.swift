@@ -9,11 +9,6 @@ import RoostModel
 /// line* is the conversation outside of its threads. A reply is an *aside* if it appears only in its thread, and not in
 /// the main line too.
 struct MemberThreads {
-    /// The most followed threads for which counts and lists are complete. If the member follows more, only the
-    /// conversation's newest `ReplyRows.maxCounted` replies are considered, and a list has at most this many of their
-    /// threads, newest first.
-    private static let maxFollowed: Int = 1_000
-
     private let reader: ConversationReader
     private let replies: ReplyRows
     private let query: MessageQuery
@@ -39,20 +34,10 @@ struct MemberThreads {
 
     // MARK: Which threads
 
-    private func followsMany() throws -> Bool {
-        let sql = """
-            SELECT 1 FROM thread_follows WHERE conversation = ? AND user = ? AND is_following LIMIT 1 OFFSET ?
-            """
-        return try replies.db.firstInteger(sql, replies.key, reader.user, Self.maxFollowed) != nil
-    }
-
-    /// Returns the roots of the threads that the member follows, within the limit `maxFollowed`.
+    /// Returns the roots of the threads that the member follows.
     func followed() throws -> [UInt64] {
-        let few = "SELECT root FROM thread_follows WHERE conversation = ?1 AND user = ?2 AND is_following"
-        let many = """
-            SELECT r.root FROM \(Self.newestReplies) GROUP BY r.root ORDER BY max(r.seq) DESC LIMIT \(Self.maxFollowed)
-            """
-        let rows = try replies.db.rows(followsMany() ? many : few, replies.key, reader.user)
+        let sql = "SELECT root FROM thread_follows WHERE conversation = ?1 AND user = ?2 AND is_following"
+        let rows = try replies.db.rows(sql, replies.key, reader.user)
         var roots: [UInt64] = []
         while let row = try rows.next() { roots.append(try row.bits(0)) }
         return roots
@@ -72,13 +57,7 @@ struct MemberThreads {
 
     // MARK: Counting
 
-    /// SQL that joins the conversation's newest replies `r` with the rows `f` by which the user ?2 follows their
-    /// threads.
-    private static let newestReplies: String = """
-        (SELECT * FROM thread_replies WHERE conversation = ?1 ORDER BY seq DESC LIMIT \(ReplyRows.maxCounted)) r
-        CROSS JOIN thread_follows f ON f.conversation = ?1 AND f.user = ?2 AND f.root = r.root AND f.is_following
-        """
-    /// SQL that joins `r` and `f` like `newestReplies`, but for all replies in the threads that the user follows.
+    /// SQL that joins the rows `f` by which the user ?2 follows threads with the replies `r` in those threads.
     private static let followedReplies: String = """
         thread_follows f CROSS JOIN thread_replies r INDEXED BY thread_replies_by_root
         ON f.conversation = ?1 AND f.user = ?2 AND f.is_following AND r.conversation = ?1 AND r.root = f.root
@@ -89,7 +68,6 @@ struct MemberThreads {
         SELECT r.root, r.seq, r.sender, r.is_aside, max(f.read, \(ReplyRows.sighted(by: "?2", in: "r.root"))),
         EXISTS (SELECT 1 FROM mentions WHERE conversation = ?1 AND user IN (?2, ?6) AND seq = r.seq)
         FROM \(join) WHERE r.seq > max(f.read, ?3) AND r.seq <= ?4 AND r.gone_at > ?5 AND \(condition)
-        ORDER BY r.seq DESC LIMIT \(ReplyRows.maxCounted)
         """
     }
 
@@ -106,8 +84,7 @@ struct MemberThreads {
         CROSS JOIN thread_follows f ON f.conversation = ?1 AND f.user = ?2 AND f.root = r.root AND f.is_following
         """
 
-    private static let selectUnreadOfFew: String = selectUnread(from: followedReplies, and: "?7 = 0")
-    private static let selectUnreadOfMany: String = selectUnread(from: newestReplies, and: "?7 = 0")
+    private static let selectUnreadOfAll: String = selectUnread(from: followedReplies, and: "?7 = 0")
     private static let selectUnreadOfOne: String = selectUnread(from: followedReplies, and: "f.root = ?7")
     private static let selectUnreadInMain: String = selectUnread(from: repliesInMain, and: "?7 IN (0, f.root)")
     private static let selectUnreadMentions: String = selectUnread(from: mentioningReplies, and: "?7 IN (0, f.root)")
@@ -122,16 +99,13 @@ struct MemberThreads {
         """
     }
 
-    /// Selects the number of unread asides in all followed threads, or NULL if the member follows too many. The
-    /// remaining columns are the row with the member's mark for all threads.
+    /// Selects the number of unread asides in all followed threads. The remaining columns are the row with the member's
+    /// mark for all threads.
     private static let selectUnreadAsides: String = """
-        SELECT iif((
-            SELECT 1 FROM thread_follows WHERE conversation = ?1 AND user = ?2 AND is_following
-            LIMIT 1 OFFSET \(maxFollowed)), NULL, (
-            SELECT count(*) FROM (
-                SELECT 1 FROM thread_follows f CROSS JOIN thread_replies r INDEXED BY thread_replies_by_root
-                WHERE f.conversation = ?1 AND f.user = ?2 AND f.is_following
-                AND \(isUnreadAside(floor: "?3, coalesce(every.read, 0)")) LIMIT \(ReplyRows.maxCounted)))),
+        SELECT (
+            SELECT count(*) FROM thread_follows f CROSS JOIN thread_replies r INDEXED BY thread_replies_by_root
+            WHERE f.conversation = ?1 AND f.user = ?2 AND f.is_following
+            AND \(isUnreadAside(floor: "?3, coalesce(every.read, 0)"))),
         \(ThreadFollow.table.selected(as: "every")) FROM (SELECT 1) LEFT JOIN thread_follows every
         ON every.conversation = ?1 AND every.user = ?2 AND every.root = \(ThreadFollow.allThreads)
         """
@@ -140,20 +114,19 @@ struct MemberThreads {
     static func unreadAsides(of reader: ConversationReader, key: Int64, _ db: Database) throws -> UInt64? {
         let rows = try db.rows(
             selectUnreadAsides, key, reader.user, reader.received.after, reader.received.through ?? 0, reader.time)
-        guard let row = try rows.next(), !row.isNull(0) else { return nil }
+        guard let row = try rows.next() else { return nil }
         var joined = JoinedRow(row.columns(from: 1), of: reader.partition)
         _ = try joined.next(ThreadFollow.table)
         let count = try row.bits(0)
-        return count == 0 || (count < ReplyRows.maxCounted && reader.hidden.isEmpty) ? count : nil
+        return count == 0 || reader.hidden.isEmpty ? count : nil
     }
 
     /// Returns SQL that selects a row for each followed thread with a reply above its mark. The columns are the root,
     /// the mark, and the number of unread asides.
     private static func selectBehind(_ condition: String) -> String {
         """
-        SELECT f.root, f.read, (SELECT count(*) FROM (
-            SELECT 1 FROM thread_replies r INDEXED BY thread_replies_by_root
-            WHERE \(isUnreadAside(floor: "?3")) LIMIT \(ReplyRows.maxCounted)))
+        SELECT f.root, f.read, (
+            SELECT count(*) FROM thread_replies r INDEXED BY thread_replies_by_root WHERE \(isUnreadAside(floor: "?3")))
         FROM thread_follows f WHERE f.conversation = ?1 AND f.user = ?2 AND f.is_following AND \(condition) AND EXISTS (
             SELECT 1 FROM thread_replies INDEXED BY thread_replies_by_root
             WHERE conversation = ?1 AND root = f.root AND seq > max(f.read, ?3))
@@ -166,14 +139,12 @@ struct MemberThreads {
     /// Returns the unread counts of threads, keyed by root. Threads with nothing unread are left out.
     /// - Parameter root: the only thread to count, or nil for all threads that the member follows.
     func counts(of root: UInt64? = nil, blocked: [UserID]) throws -> [UInt64: ThreadCounts] {
-        if root == nil, try followsMany() { return try judge(Self.selectUnreadOfMany, after: floor, root, blocked) }
-        return try countInIndex(of: root, blocked: blocked)
-            ?? judge(root == nil ? Self.selectUnreadOfFew : Self.selectUnreadOfOne, after: floor, root, blocked)
+        try countInIndex(of: root, blocked: blocked)
+            ?? judge(root == nil ? Self.selectUnreadOfAll : Self.selectUnreadOfOne, after: floor, root, blocked)
     }
 
     /// Computes `counts` the fast way. Most replies are unread simply because they lie above the mark, so SQLite counts
-    /// them without returning their rows. Returns nil if the member has hidden a message above a mark, or if the count
-    /// reaches `ReplyRows.maxCounted`.
+    /// them without returning their rows. Returns nil if the member has hidden a message above a mark.
     private func countInIndex(of root: UInt64?, blocked: [UserID]) throws -> [UInt64: ThreadCounts]? {
         let rows = try replies.db.rows(
             root == nil ? Self.selectAllBehind : Self.selectOneBehind, replies.key, reader.user, floor,
@@ -181,14 +152,14 @@ struct MemberThreads {
         var asides: [UInt64: UInt64] = [:]
         var total: UInt64 = 0
         var start: UInt64 = .max
-        while total < ReplyRows.maxCounted, let row = try rows.next() {
+        while let row = try rows.next() {
             let count = try row.bits(2)
             asides[try row.bits(0)] = count
             total += count
             start = min(start, max(floor, try row.bits(1)))
         }
         guard !asides.isEmpty else { return [:] }
-        guard total < ReplyRows.maxCounted, reader.hidden.allSatisfy({ $0 <= start }) else { return nil }
+        guard reader.hidden.allSatisfy({ $0 <= start }) else { return nil }
         var counts = try judge(Self.selectUnreadInMain, after: max(start, reader.read), root, blocked)
         let mentioning = try total > 0 ? judge(Self.selectUnreadMentions, after: start, root, blocked) : [:]
         for (root, count) in asides where count > 0 {

@@ -52,7 +52,7 @@ struct ReplyRows: StoredExtension {
         ThreadFollow.table.name: "a member's read mark and their choice to follow a thread",
         ThreadSighting.table.name: "the note of which replies a member has seen in a thread",
     ]
-    /// The most replies that a count examines.
+    /// The most replies that `countEver`, `uncounted` and the search for a last message examine.
     static let maxCounted: Int = 10_000
 
     let db: Database
@@ -72,10 +72,10 @@ struct ReplyRows: StoredExtension {
     func visit(_ root: UInt64, after: UInt64 = 0, _ query: MessageQuery, _ body: (Reply) throws -> Bool) throws {
         let sql = """
             SELECT seq, sender, sent_at, is_aside FROM thread_replies INDEXED BY thread_replies_by_root
-            WHERE conversation = ? AND root = ? AND seq > ? AND seq <= ? AND gone_at > ? ORDER BY seq DESC LIMIT ?
+            WHERE conversation = ? AND root = ? AND seq > ? AND seq <= ? AND gone_at > ? ORDER BY seq DESC
             """
         let first = max(after, query.readable.first?.after ?? 0)
-        let rows = try db.rows(sql, key, root, first, Self.end(of: query), query.time, Self.maxCounted)
+        let rows = try db.rows(sql, key, root, first, Self.end(of: query), query.time)
         while let row = try rows.next() {
             guard Self.isReadable(try row.bits(0), query) else { continue }
             guard try body(Reply(row)) else { return }
@@ -157,7 +157,7 @@ struct ReplyRows: StoredExtension {
         SELECT max(\(lastChangeOfReply(conversation: "?1")))
         FROM (
             SELECT seq, gone_at FROM thread_replies INDEXED BY thread_replies_by_root
-            WHERE conversation = ?1 AND root = ?2 AND seq > ?3 AND seq <= ?4 ORDER BY seq DESC LIMIT ?5) r
+            WHERE conversation = ?1 AND root = ?2 AND seq > ?3 AND seq <= ?4) r
         HAVING count(*) > 0
         """
 
@@ -177,7 +177,7 @@ struct ReplyRows: StoredExtension {
                         Int64(clamping: $0.lastChange)
                     }.max()
                 } else {
-                    try db.firstInteger(Self.selectLastChange, key, root, range.after, end, Self.maxCounted)
+                    try db.firstInteger(Self.selectLastChange, key, root, range.after, end)
                 }
             shared = max(shared, newest ?? 0)
         }

@@ -86,8 +86,6 @@ package struct ThreadRead: Sendable, Equatable, DeclaredRead, WireRecord {
 /// Returns a page of the threads that a user follows in one partition.
 package struct ThreadsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package static let maxThreads: UInt32 = 1_000
-    /// The most conversations of the user that are searched. The most recently active ones are chosen.
-    private static let maxConversations: Int = 1_000
 
     package var user: UserID
     package var after: ThreadPlace?
@@ -114,8 +112,11 @@ package struct ThreadsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     package func answer(in replica: ReplicaView) -> ReadStep<ThreadPage> {
-        let ids = replica.state.conversations(of: user, limit: Self.maxConversations).map(\.conversation)
-        let readers = ids.compactMap { replica.reader(of: $0, for: user) }.filter(\.hasReplies)
+        var ids: [ConversationID] = []
+        replica.state.forEachConversation(of: user) {
+            if $0.lastReplySeq > 0, $0.isListed(for: user, isPinned: nil) { ids.append($0.id) }
+        }
+        let readers = ids.compactMap { replica.reader(of: $0, for: user) }
         guard !readers.isEmpty else { return .answer(ThreadPage()) }
         return .lookUp(for: user, .messages(in: ids)) { try page(of: readers, in: $0) }
     }

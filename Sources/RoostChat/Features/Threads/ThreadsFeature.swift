@@ -37,6 +37,7 @@ private enum ThreadsExtension: MessageExtension {
         let added = details.mentions.filter { !former.contains($0) }
         details.thread?.mentioned = added
         details.thread?.isRevised = message.details?.thread?.isRevised ?? false
+        details.thread?.reachesAll = message.details?.thread?.reachesAll ?? false
     }
 
     static func record(
@@ -54,9 +55,8 @@ private enum ThreadsExtension: MessageExtension {
             output.changes.append(
                 .merge(ThreadSighting(sighting, of: send.sender, root: reply.root, in: send.conversation)))
         }
-        // In a large conversation, mentioning everybody makes nobody follow, because a row for each member would make
-        // one message far too expensive.
-        let mentionsAll = reply.isRevised && reply.mentioned.contains(.everybody) && !members.isLarge
+        let mayReachAll = reply.reachesAll || reply.isRevised && !members.isLarge
+        let mentionsAll = mayReachAll && reply.mentioned.contains(.everybody)
         switch send.change?.kind {
         case nil:
             output.changes.append(.merge(ThreadReplyRow(row, reply)))
@@ -89,20 +89,25 @@ extension MessageDetails {
         reply.isAlsoInMain = thread?.isAlsoInMain == true
         reply.mentioned = mentions
         reply.isRevised = true
+        reply.reachesAll = true
         thread = reply
     }
 }
 
 extension ThreadReply: WireRecord {
     package static var fields: some WireFields<Self> {
-        FieldList({ ($0.root, $0.isAlsoInMain, Widened($0.rootFollowers, $0.isRevised ? true : nil), $0.mentioned) }) {
+        FieldList({ ($0.root, $0.isAlsoInMain, Widened($0.rootFollowers, $0.rules), $0.mentioned) }) {
             var reply = ThreadReply(root: $0, isAlsoInMain: $1)
             reply.rootFollowers = $2.first
-            reply.isRevised = $2.second == true
+            reply.isRevised = $2.second?.first == true
+            reply.reachesAll = reply.isRevised && $2.second?.second == true
             reply.mentioned = $3
             return reply
         }
     }
+
+    /// The wire form of `isRevised` and `reachesAll`.
+    private var rules: WidenedFlag<Bool>? { isRevised ? WidenedFlag(true, reachesAll, unless: false) : nil }
 }
 
 extension ThreadSummary: WireRecord {

@@ -43,6 +43,10 @@ package indirect enum Command: Sendable {
     /// The command for a cluster that speaks `version`: by its former rules while some node does not know the revised
     /// ones. Nil if it has to wait for the upgrade.
     package func spoken(in version: UInt16) -> Command? {
+        if version < PeerFrameCodec.roost2, var send = sending, send.details?.thread?.reachesAll == true {
+            send.details?.thread?.reachesAll = false
+            return .send(send)
+        }
         guard since > version else { return self }
         guard let command = stored as? any RevisedCommand, oldestVersion <= version else { return nil }
         return .other(command.revised(for: version))

@@ -11,8 +11,7 @@ final class ThreadKeeper: NodeFeature {
         var root: UInt64
     }
 
-    /// The most read marks of one user that can wait for the next batch. Further ones are dropped, which is no worse
-    /// than losing them when a node fails.
+    /// The most read marks of one user that can wait for the next batch. With so many, the batch is proposed at once.
     private static let maxMarksOfUser: Int = 256
     private static let ticksPerBatch: UInt64 = 2
 
@@ -66,7 +65,6 @@ final class ThreadKeeper: NodeFeature {
     func noteRead(_ mark: ClientRead, by user: UserID, knowsThreads: Bool) {
         let place = Place(conversation: mark.conversation, root: mark.thread ?? ThreadFollow.allThreads)
         func note(in marks: inout [UserID: [Place: UInt64]]) {
-            guard marks[user]?.count ?? 0 < Self.maxMarksOfUser || marks[user]?[place] != nil else { return }
             marks[user, default: [:]][place] = max(mark.seq, marks[user]?[place] ?? 0)
         }
         if mark.thread != nil || mark.includesThreads {
@@ -74,10 +72,12 @@ final class ThreadKeeper: NodeFeature {
         } else if !knowsThreads {
             note(in: &plainMarks)
         }
+        if max(marks[user]?.count ?? 0, plainMarks[user]?.count ?? 0) >= Self.maxMarksOfUser { proposeMarks() }
     }
 
-    func tick(_ tick: UInt64) {
-        guard tick % Self.ticksPerBatch == 0 else { return }
+    func tick(_ tick: UInt64) { if tick % Self.ticksPerBatch == 0 { proposeMarks() } }
+
+    private func proposeMarks() {
         for command in take(&marks) { propose(command) }
         for command in take(&plainMarks) {
             let conversations = Set(command.conversations).sorted()
