@@ -4,13 +4,10 @@ package import RoostCore
 package import RoostModel
 
 /// Counts unread messages. Each row of `messages` carries a running number, so counting a range takes one subtraction.
-/// Mentions, and deleted or expired messages, must be counted row by row. Other users decide how many of those there
-/// are, so both counts have a limit.
+/// Mentions, and deleted or expired messages, must be counted row by row.
 extension SQLiteStore {
+    /// The number at which a count of mentions stops.
     static let maxMentions = 1_000
-    /// The most deleted or expired messages that a count examines, newest first. Messages before the last one examined
-    /// do not count as unread.
-    static let maxGone = 10_000
 
     package func unread(
         partition: PartitionID, conversation: ConversationID, by user: UserID, in range: SeqRange, hidden: [UInt64],
@@ -24,57 +21,42 @@ extension SQLiteStore {
             let search = SeqSearch(db, partition, key)
             guard let bounds = try search.bounds() else { return (0, 0) }
             // Messages below the conversation's first stored row were removed, and do not count as unread.
-            var after = max(range.after, bounds.lowerBound - 1)
+            let after = max(range.after, bounds.lowerBound - 1)
             let end = min(range.through ?? .max, bounds.upperBound)
             guard end > after else { return (0, 0) }
-            let removed = try Self.removed(after: after, through: end, key, at: time, db)
-            if removed.count == Self.maxGone, let oldest = removed.last { after = oldest - 1 }
+            let gone = GoneMessages(db: db, key: key, time: time)
             let extensions: [any StoredExtension] = try StoredExtensions.present(db: db, partition: partition, key: key)
             func isCounted(_ seq: UInt64) throws -> Bool {
                 try extensions.allSatisfy { try $0.isCounted(seq, for: user) }
             }
-            let gone = Set(removed + hidden.filter { $0 > after && $0 <= end })
+            // Each message is subtracted once: by an extension, or else as gone, or else as hidden.
+            let seqs = after + 1...end
+            var uncounted: UInt64 = try extensions.reduce(0) { try $0 + $1.uncounted(in: seqs, for: user) }
+            uncounted += try gone.count(in: seqs, except: uncounted > 0 ? extensions : [], for: user)
+            uncounted += try UInt64(hidden.count { try seqs.contains($0) && !gone.contains($0) && isCounted($0) })
             let all = try search.row(end).number - search.before(after + 1)
-            let uncounted: UInt64 = try extensions.reduce(UInt64(gone.count(where: isCounted))) {
-                try $0 + $1.uncounted(in: after + 1...end, for: user)
-            }
             let messages = all - min(all, uncounted)
             guard messages > 0 else { return (0, 0) }
-            let mentions = try Self.mentions(of: user, after: after, through: end, key, db) {
-                try !gone.contains($0) && isCounted($0)
+            let hiddenSeqs = Set(hidden)
+            let mentions = try Self.mentions(of: user, in: seqs, gone) {
+                try !hiddenSeqs.contains($0) && isCounted($0)
             }
             return (messages, min(UInt64(mentions), messages))
         }
     }
 
-    /// Returns the seqs of up to `maxGone` messages in the range that are deleted, or have expired and are about to be
-    /// deleted. The highest seq comes first.
-    private static func removed(
-        after: UInt64, through end: UInt64, _ key: Int64, at time: Int64, _ db: Database
-    ) throws -> [UInt64] {
-        let rows = try db.rows(
-            """
-            SELECT target FROM message_changes INDEXED BY deleted_messages
-            WHERE conversation = ?1 AND kind = \(ChangeKind.delete.rawValue) AND target > ?2 AND target <= ?3
-            UNION SELECT seq FROM expiring WHERE conversation = ?1 AND seq > ?2 AND seq <= ?3 AND expires_at <= ?4
-            ORDER BY 1 DESC LIMIT ?5
-            """, key, after, end, time, maxGone)
-        var seqs: [UInt64] = []
-        while let row = try rows.next() { seqs.append(try row.bits(0)) }
-        return seqs
-    }
-
     /// Counts the messages in the range that mention the user or everybody, up to `maxMentions`. A message that
     /// mentions both counts once.
     private static func mentions(
-        of user: UserID, after: UInt64, through end: UInt64, _ key: Int64, _ db: Database,
-        where counts: (UInt64) throws -> Bool
+        of user: UserID, in range: ClosedRange<UInt64>, _ gone: GoneMessages, where counts: (UInt64) throws -> Bool
     ) throws -> Int {
+        let sql = """
+            SELECT seq FROM mentions m WHERE conversation = ?1 AND user = ?5 AND seq BETWEEN ?2 AND ?3
+            AND NOT \(GoneMessages.isGone("m.seq"))
+            """
         var seqs: Set<UInt64> = []
         for name in [user, .everybody] {
-            let rows = try db.rows(
-                "SELECT seq FROM mentions WHERE conversation = ? AND user = ? AND seq > ? AND seq <= ?", key, name,
-                after, end)
+            let rows = try gone.db.rows(sql, gone.key, range.lowerBound, range.upperBound, gone.time, name)
             while seqs.count < maxMentions, let seq = try rows.next()?.bits(0) {
                 if try counts(seq) { seqs.insert(seq) }
             }

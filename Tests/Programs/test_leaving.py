@@ -200,6 +200,17 @@ def test_an_admin_inherits_no_private_group_by_their_own_action(acme, change):
     assert name_owner(hire_admin(acme), alone, acme.boss.id) == "ok"
 
 
+def test_a_list_of_possible_owners_says_when_it_is_cut(acme):
+    owner, *members = (acme.hire() for _ in range(102))
+    channel = create(owner, *members, type="channel")
+    acme.remove(owner)
+    cut = acme.boss.call("GET", f"/team/ownerless/{channel}")
+    assert len(cut["users"]) == 100 and cut["incomplete"]
+    acme.set(members[0], disabled=True)
+    assert "incomplete" not in acme.boss.call("GET", f"/team/ownerless/{channel}")
+    assert name_owner(acme.boss, channel, members[1].id) == "ok"
+
+
 def test_who_may_be_named_as_an_owner(acme):
     ann, bob, paused, outsider = (acme.hire() for _ in range(4))
     guest = acme.hire(guest=True)

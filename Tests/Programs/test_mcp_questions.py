@@ -151,6 +151,8 @@ def test_the_name_of_an_outsider_mentions_no_member(team, ann, bob, group):
     until(lambda: agent.use("find_people", query=name)["people"])
     sent = agent.use("send_message", conversation=group, text=f"Tell @{name}")
     assert not sent["mentioned"] and "Only members" in sent["note"]
+    others = " ".join(f"@Nobody Number{number}," for number in range(10))
+    assert not agent.use("send_message", conversation=group, text=f"{others} and @{name}")["mentioned"]
     assert "Others have such a name" in agent.use("search_messages", **{"from": bob.username})["left_out"]
 
 

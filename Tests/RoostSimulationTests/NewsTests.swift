@@ -115,6 +115,16 @@ private final class Office {
         try office.expectUpToDate()
     }
 
+    @Test func aNewNameIsToldInAGroupOfEverybody() throws {
+        let office = try Office()
+        try office.world.addCrowd(2_000, to: office.group, by: "ada")
+        office.world.run(2_000)
+        let frames = try office.record("user")
+        try office.change(office.ada, .profile(ProfileChange(name: "Ада")))
+        office.world.run(5_000)
+        #expect(frames().count == 1)
+    }
+
     @Test func aDoctoredClientIsCaught() throws {
         let office = try Office()
         let before = office.client.facts

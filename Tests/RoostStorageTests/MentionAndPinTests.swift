@@ -62,11 +62,14 @@ import Testing
         #expect(try [mentions(), mentions(line: 0), mentions(line: 1)] == [[3, 2, 1], [3, 1], [3, 2]])
     }
 
-    @Test mutating func aPageOfMentionsPassesOverALimitedNumber() throws {
+    @Test mutating func aMentionIsFoundBehindAnyNumberThatAreSkipped() throws {
+        let eve = user(3)
+        group.apply(ChangeMembersCommand(conversation: group.id, actor: ada, users: [eve], action: .add))
         group.send(by: bob, MessageDetails(mentions: [ada]))
-        for _ in 0...SQLiteStore.maxMentions { group.send(by: ada, MessageDetails(mentions: [.everybody])) }
-        #expect(try mentions(limit: 1) == [])
-        #expect(try mentions(before: UInt64(SQLiteStore.maxMentions) + 2, limit: 1) == [1])
+        for _ in 0...SQLiteStore.maxMentions { group.send(by: eve, MessageDetails(mentions: [.everybody])) }
+        #expect(try mentions(limit: 1, blocked: [eve]) == [2])
+        let preferences = NotifyPreferences(level: .mentions, blocked: [eve])
+        #expect(try group.read(PriorityBadgesRead(of: [ada], preferences: [preferences])) == [1])
     }
 
     @Test mutating func eachMessageHasItsLatestPinChange() throws {

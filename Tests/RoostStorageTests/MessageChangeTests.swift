@@ -279,16 +279,18 @@ struct MessageChangeTests {
         #expect(try unread(replica, at: 6_000_000) == [2, 0])
     }
 
-    @Test("Counting ends at a bound of messages that are gone")
+    @Test("A message stays unread, and becomes the last one, behind any number that are gone")
     func unreadBehindManyThatAreGone() throws {
         var replica = try Replica()
-        try replica.apply(event(1, "1", by: author))
-        let last = UInt64(SQLiteStore.maxGone) + 1
-        for number in 2..<last { try replica.apply(event(number, "2", by: author, details: MessageDetails(ttl: 5))) }
-        #expect(try unread(replica, at: .max) == [1, 0])
-        try replica.apply(event(last, "2", by: author, details: MessageDetails(ttl: 5)))
-        try replica.apply(event(last + 1, "3", by: author))
-        #expect(try unread(replica, at: .max) == [1, 0] && unread(replica) == [last + 1, 0])
+        try replica.apply(event(1, "1", by: author, details: MessageDetails(mentions: [reader])))
+        let last: UInt64 = 21_000
+        for number in 2...last { try replica.apply(event(number, "2", by: author, details: MessageDetails(ttl: 5))) }
+        #expect(try unread(replica, at: .max) == [1, 1] && unread(replica) == [last, 1])
+        var query = newest(at: .max)
+        query.before = last + 1
+        #expect(try replica.store.newest(query)?.seq == 1)
+        query.after = 1
+        #expect(try replica.store.newest(query) == nil)
     }
 
     private func newest(at time: Int64 = 0, changesEnd: UInt64 = .max, hidden: [UInt64] = []) -> MessageQuery {

@@ -39,6 +39,12 @@ import Testing
         #expect(try store([(name, name)]).users(partition: 1, named: query, limit: 10).isEmpty)
     }
 
+    @Test func byAWordThatEverybodyHas() throws {
+        let store = try store((0..<2_000).map { ("u\($0)@example.org", "U\($0)x (Example)") })
+        #expect(try store.users(partition: 1, named: "example u1999", limit: 10) == [user(1_999)])
+        #expect(try store.users(partition: 1, named: "example u999 org", limit: 10) == [user(999)])
+    }
+
     @Test func aUserWhoMatchesTwiceTakesOnePlace() throws {
         let store = try store([("anna", "Ann Anna Annie"), ("anne", nil), ("annika", nil)])
         #expect(try store.users(partition: 1, named: "ann", limit: 2) == [user(0), user(1)])

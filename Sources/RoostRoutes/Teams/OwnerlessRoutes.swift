@@ -31,7 +31,7 @@ struct OwnerlessRoutes: FeaturePart {
                 let page = try await node.ask(OwnerlessRead(after: after), of: partition)
                 groups += page.groups
                 after = page.next
-            } while after != nil && groups.count < Self.maxGroups
+            } while after != nil && groups.count <= Self.maxGroups
             return groups
         }
         let groups = found.joined().sorted { ($0.name ?? "", $0.id) < ($1.name ?? "", $1.id) }
@@ -42,6 +42,7 @@ struct OwnerlessRoutes: FeaturePart {
                 json.field("type", group.type.name)
                 json.field("member_count", Int(group.memberCount))
             }
+            if groups.count > Self.maxGroups { $0.field("incomplete", true) }
         }
     }
 
@@ -50,7 +51,13 @@ struct OwnerlessRoutes: FeaturePart {
             OwnerCandidatesRead(of: id, for: admin), explaining: [.unknownConversation: Self.notOwnerless])
         let people = try await node.people(members)
         let fit = members.compactMap { people[$0] }.filter(\.mayOwnGroup)
-        return .object { $0.field("users", Array(fit.prefix(Self.maxCandidates))) }
+        return .object {
+            $0.field("users", Array(fit.prefix(Self.maxCandidates)))
+            // The read covers a page of members, and may leave the admin out of it.
+            if fit.count > Self.maxCandidates || members.count >= ReadLimits.members - 1 {
+                $0.field("incomplete", true)
+            }
+        }
     }
 
     private func nameOwner(_ request: Request, by admin: UserID) async throws -> Response {

@@ -9,7 +9,7 @@ private let membersPerPage: Int = 1_000
 /// The most pages of members that are read. Any further members can be mentioned only by their usernames.
 private let maxMemberPages: Int = 5
 /// The most names in one text that are looked up among people outside the conversation.
-private let maxOutsiders: Int = 5
+private let maxOutsiders: Int = ClientSend.maxMentions
 /// The time limit for looking up outsiders, and for looking up linked accounts.
 private let outsiderMilliseconds: Int = 1_000
 private let namesOfEverybody: [String] = ["here", "channel", "everyone", "all"]

@@ -4,19 +4,15 @@ package import RoostCore
 internal import RoostModel
 
 extension TableStore {
-    /// The most open conversations of a partition that one search of the directory examines. Those with the most
-    /// members are examined first.
-    private static var maxListingsRead: Int { 5_000 }
-
     package func listings(partition: PartitionID, named text: String, after: DirectoryPlace?, limit: Int)
         throws(StoreError) -> [Listing]
     {
         let sql = Listing.table.select(
-            "partition = ? AND (members, id) < (?, coalesce(?, x'')) ORDER BY members DESC, id DESC LIMIT ?")
+            "partition = ? AND (members, id) < (?, coalesce(?, x'')) ORDER BY members DESC, id DESC")
         let search = NameSearch(text)
         return try readState(of: partition) { reader in
             let members = after.map { Int64($0.memberCount) } ?? .max
-            let rows = try reader.db.rows(sql, partition, members, after?.id, Self.maxListingsRead)
+            let rows = try reader.db.rows(sql, partition, members, after?.id)
             var found: [Listing] = []
             while found.count < limit, let row = try rows.next() {
                 try row.check(Listing.table, of: partition)

@@ -71,25 +71,12 @@ extension MessageReader {
             query.before = message.seq
             expired += 1
             guard expired >= Self.maxExpiredReads else { continue }
-            // The search goes back as far as unread counts do, which is `maxGone` messages. Each expired message takes
-            // two seqs: its own and that of its deletion.
-            query.after = max(whole.after, whole.before - min(whole.before, 2 * UInt64(SQLiteStore.maxGone)))
-            guard let seq = try lastKept(query) else { return nil }
+            let gone = GoneMessages(db: db, key: key, time: query.time)
+            guard query.after + 1 < query.before,
+                let seq = try gone.lastKept(in: query.after + 1...query.before - 1, SeqSearch(db, partition, key))
+            else { return nil }
             query.before = seq + 1
         }
         return nil
-    }
-
-    /// Returns the seq of the newest message in the query's range that is neither deleted nor expired.
-    private func lastKept(_ query: MessageQuery) throws -> UInt64? {
-        let sql = """
-            SELECT seq FROM messages m WHERE conversation = ?1 AND seq > ?2 AND seq < ?3 AND target = 0
-            AND NOT EXISTS (
-                SELECT 1 FROM message_changes
-                WHERE conversation = ?1 AND target = m.seq AND kind = \(ChangeKind.delete.rawValue))
-            AND NOT EXISTS (SELECT 1 FROM expiring WHERE conversation = ?1 AND seq = m.seq AND expires_at <= ?4)
-            ORDER BY seq DESC LIMIT 1
-            """
-        return try db.firstInteger(sql, key, query.after, query.before, query.time).map { UInt64(bitPattern: $0) }
     }
 }

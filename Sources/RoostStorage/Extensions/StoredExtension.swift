@@ -6,6 +6,7 @@ import RoostModel
 /// The storage side of a feature of messages (a `MessageExtension`, such as threads) that needs SQL of its own. An
 /// instance represents the feature's rows in one conversation, and is created only if the conversation has such rows.
 protocol StoredExtension: SendableMetatype {
+    /// The table with a row for each message that the feature concerns. Its key is the conversation and the seq.
     static var table: CheckedTable { get }
     /// For each of the feature's tables, by name, the words that tell an operator what was lost if a row is damaged
     /// beyond repair.

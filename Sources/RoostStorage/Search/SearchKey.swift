@@ -75,8 +75,9 @@ enum SearchKey {
 }
 
 extension SQLiteStore {
-    /// Rows of `names` that one lookup passes at most.
-    private static let maxNamesRead = 2_000
+    /// The most rows of `names` that one lookup reads. A word that everybody has, such as the domain of their e-mail
+    /// addresses, takes a row for each name of each person.
+    private static let maxNamesRead = 20_000
 
     package func users(
         partition: PartitionID, named text: String, disabled: Bool = false, limit: Int

@@ -53,7 +53,7 @@ package struct MemberAnnouncer: Sendable {
         if current?.conversations.isEmpty == true { current = nil }
         var told: Set<UserID> = [step.user]
         var sessions = 0
-        for id in step.conversations where !state.isLarge(id) {
+        for id in step.conversations where !state.isHuge(id) {
             let members = state.members(of: id)
             switch step.change.part {
             case .profile:

@@ -79,7 +79,7 @@ extension PartitionState {
     /// Returns whether the conversation's description may omit members whose changes of profile are announced to
     /// sessions.
     private func hasUnlistedMembers(_ id: ConversationID) -> Bool {
-        !loadIfLight(id) || memberCount(of: id) > ConversationState.membersShown && !isLarge(id)
+        !loadIfLight(id) || memberCount(of: id) > ConversationState.membersShown && !isHuge(id)
     }
 }
 

@@ -43,7 +43,7 @@ package struct ReceiptFramesRead: Sendable, Equatable, DeclaredRead, WireRecord 
 
     package func answer(in replica: ReplicaView) -> ReadStep<[ViewedFrame]> {
         let state = replica.state
-        guard !state.isLarge(conversation) else { return .answer([]) }
+        guard !state.isHuge(conversation) else { return .answer([]) }
         let members = state.members(of: conversation)
         let asking = Set(viewers)
         return .answer(state.receiptFrames(of: members, in: conversation, for: members.filter(asking.contains)))
@@ -52,7 +52,7 @@ package struct ReceiptFramesRead: Sendable, Equatable, DeclaredRead, WireRecord 
 
 extension PartitionState {
     /// Returns the frames that tell the viewers how far the members in `moved` have received and read. The conversation
-    /// must not have more members than `StateLimits.largeConversation`.
+    /// must not have more members than `StateLimits.hugeConversation`.
     func receiptFrames(of moved: [UserID], in id: ConversationID, for viewers: [UserID]) -> [ViewedFrame] {
         let hasTotals = memberCount(of: id) > LeaderStreams.receiptMembers
         func frame(for viewers: [UserID], as viewer: UserID?) -> ViewedFrame {

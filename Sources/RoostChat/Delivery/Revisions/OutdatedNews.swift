@@ -20,7 +20,7 @@ extension StreamOutput {
             guard case .stripped(let id, let range) = applied.changes[place], let position = state.position(of: id)
             else { continue }
             let conversation = state.conversations[position]
-            guard let end = range.through, end == conversation.retention.floor, !conversation.members.isLarge else {
+            guard let end = range.through, end == conversation.retention.floor, !conversation.members.isHuge else {
                 continue
             }
             let mayChangeAll = end >= conversation.lastSeq || conversation.lastReplySeq > range.after

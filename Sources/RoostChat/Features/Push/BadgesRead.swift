@@ -35,9 +35,6 @@ package struct BadgesRead: Sendable, Equatable, DeclaredRead, WireRecord {
         user: Int, reader: ConversationReader, preferences: NotifyPreferences, key: BadgeCache.Key
     )
 
-    /// The most conversations of one user that a read counts in the tables. The most recently active ones are chosen.
-    private static let conversationsOfUser: Int = 32
-
     package var users: [UserID]
     package init(of users: [UserID]) { self.users = users }
 
@@ -60,18 +57,15 @@ package struct BadgesRead: Sendable, Equatable, DeclaredRead, WireRecord {
                 let level = conversation.notifyLevel(of: user, inAccount: account.level)
                 return NotifyPreferences(level: level, blocked: level == .all ? [] : account.blocked)
             }
-            var latest = Lowest<ConversationPlace>(Self.conversationsOfUser)
+            var uncounted: [ConversationID] = []
             replica.state.forEachConversation(of: user) { conversation in
                 guard conversation.mayCountInBadge(of: user, at: replica.time) else { return }
                 let key = BadgeCache.Key(conversation, user, own(in: conversation), replica.state.journal)
-                guard let count = replica.state.badges[key] else {
-                    if latest.hasRoom(for: conversation.place) { latest.insert(conversation.place) }
-                    return
-                }
+                guard let count = replica.state.badges[key] else { return uncounted.append(conversation.id) }
                 known[place] += count
             }
-            lookups += latest.take().compactMap { found in
-                replica.state.viewing(found.conversation, as: user) { conversation -> Lookup in
+            lookups += uncounted.compactMap { id in
+                replica.state.viewing(id, as: user) { conversation -> Lookup in
                     let chosen = own(in: conversation)
                     let key = BadgeCache.Key(conversation, user, chosen, replica.state.journal)
                     return (place, ConversationReader(of: conversation, for: user, in: replica), chosen, key)

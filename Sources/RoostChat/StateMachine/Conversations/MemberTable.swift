@@ -35,6 +35,7 @@ struct MemberTable: Sendable {
     var count: Int { standings.count }
     var everCount: Int { count + formerCount }
     var isLarge: Bool { count > StateLimits.largeConversation }
+    var isHuge: Bool { count > StateLimits.hugeConversation }
 
     var hasOwner: Bool { standings.contains { $0.role == .owner } }
 

@@ -68,5 +68,5 @@ package enum ReadLimits {
     /// The most conversations. Each comes with some of its members.
     package static let conversations = 100
     /// The most members. So many fit into a frame, together with the cursors of all their devices.
-    static let members = 1_000
+    package static let members = 1_000
 }
