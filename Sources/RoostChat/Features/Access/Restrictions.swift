@@ -83,8 +83,9 @@ package struct RestrictCommand: Sendable, Equatable, RevisedCommand, WireRecord 
         let added = changed.count { $0.isRestriction && !access[$0.user].isRestriction }
         guard added > 0, access.restraints.count + added > Restraint.maxRestrictions else { return true }
         var count = added
+        let named = Set(users)
         for restraint in access.restrictions {
-            if restraint.isBanned || restraint.isSilenced(at: now) || users.contains(restraint.user) {
+            if restraint.isBanned || restraint.isSilenced(at: now) || named.contains(restraint.user) {
                 count += 1
             } else {
                 state.write(Restraint(of: restraint.user, wroteAt: restraint.wroteAt), at: position, into: &output)

@@ -119,6 +119,7 @@ package struct PeopleRead: Sendable, Equatable, DeclaredRead {
     package init(_ users: [UserID]) { self.users = users }
 
     static var tag: UInt8 { 29 }
+    var home: HomePartition { users.first.map { .of($0) } ?? .given }
     var needs: StateNeeds { .accounts(users) }
 
     package func encode(into buffer: inout ByteBuffer) { buffer.writeArray(users) }

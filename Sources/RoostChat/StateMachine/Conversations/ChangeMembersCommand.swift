@@ -100,26 +100,39 @@ package struct ChangeMembersCommand: Sendable, Equatable, RevisedCommand, WireRe
     /// never inherit a channel, which then has no owner until an operator promotes somebody.
     func heir(after users: [UserID], in conversation: ConversationState, at now: Int64) -> UserID? {
         let members = conversation.members
-        let needsAdmin = revision >= 2 && conversation.type == .channel
+        let needsAdmin = isInheritedOnlyByAdmins(conversation)
         switch action {
         case .remove, .demote:
             guard users.contains(where: { members.role(of: $0) == .owner }) else { return nil }
-            let silenced = conversation.access.restrictions.filter {
-                revision < 3 || $0.isSilenced(at: now)
+            let barred = Set(users + unfitHeirs.guests)
+            for passedOver in [unfitHeirs.lastResort + silenced(in: conversation, at: now), unfitHeirs.lastResort, []] {
+                guard let next = members.successor(without: barred.union(passedOver)) else { continue }
+                return needsAdmin && members.role(of: next) != .admin ? nil : next
             }
-            let passedOver: [[UserID]] = [unfitHeirs.lastResort + silenced.map(\.user), unfitHeirs.lastResort, []]
-            guard
-                let next = passedOver.lazy.compactMap({
-                    members.successor(without: Set(users + unfitHeirs.guests + $0))
-                }).first
-            else {
-                return nil
-            }
-            return needsAdmin && members.role(of: next) != .admin ? nil : next
+            return nil
         case .add, .promote:
             guard isByOperator, !members.hasOwner else { return nil }
             return needsAdmin && action == .add ? nil : users.first
         }
+    }
+
+    /// Returns the members who are not in `unfitHeirs`, in the order in which `heir` would choose them if one after the
+    /// other were added there.
+    func remainingHeirs(in conversation: ConversationState, at now: Int64) -> [UserID] {
+        guard action == .remove || action == .demote else { return [] }
+        let members = conversation.members
+        let ranked = members.successors(without: Set(users + unfitHeirs.guests + unfitHeirs.lastResort))
+        let last = Set(silenced(in: conversation, at: now))
+        let heirs = last.isEmpty ? ranked : ranked.filter { !last.contains($0) } + ranked.filter(last.contains)
+        return isInheritedOnlyByAdmins(conversation) ? Array(heirs.prefix { members.role(of: $0) == .admin }) : heirs
+    }
+
+    private func isInheritedOnlyByAdmins(_ conversation: ConversationState) -> Bool {
+        revision >= 2 && conversation.type == .channel
+    }
+
+    private func silenced(in conversation: ConversationState, at now: Int64) -> [UserID] {
+        conversation.access.restrictions.filter { revision < 3 || $0.isSilenced(at: now) }.map(\.user)
     }
 
     /// An admin may remove members and themselves. The owner may remove anybody.

@@ -35,6 +35,10 @@ extension ChangeMembersCommand {
 package struct UnfitHeirsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     /// The most members who are passed over, apart from guests.
     private static let limit: Int = 200
+    /// How many members are looked up together once the first heir has proved unfit. Each further batch is larger, so
+    /// that a group of only guests takes few reads.
+    private static let firstBatch: Int = 16
+    private static let maxBatch: Int = 4_096
 
     package var change: ChangeMembersCommand
 
@@ -57,16 +61,52 @@ package struct UnfitHeirsRead: Sendable, Equatable, DeclaredRead, WireRecord {
         let read = AccountRead(heir)
         return .ask(read.request) { answer in
             guard case .success(let account) = read.result(answer) else { return { _ in .refuse(.unavailable) } }
-            guard let account, account.disabled || account.profile.isBot || account.isGuest else {
+            var next = self
+            guard let account, next.change.unfitHeirs.addIfUnfit(Person(account)) else {
                 return { _ in .answer(unfit) }
             }
-            var next = self
-            if account.isGuest {
-                next.change.unfitHeirs.guests.append(heir)
-            } else {
-                next.change.unfitHeirs.lastResort.append(heir)
+            return { [next] replica in
+                let state = replica.state
+                let heirs = state.position(of: next.change.conversation).map {
+                    next.change.remainingHeirs(in: state.conversations[$0], at: replica.time)
+                }
+                return next.skipUnfit(among: (heirs ?? [])[...], batch: Self.firstBatch, in: replica)
             }
-            return { [next] in next.answer(in: $0) }
+        }
+    }
+
+    /// Passes over the first of `heirs`, up to one who is fit, and then starts the read again. That confirms the heir
+    /// with their own account, because the profiles that are read here may be a moment old.
+    private func skipUnfit(among heirs: ArraySlice<UserID>, batch: Int, in replica: ReplicaView) -> ReadStep<UnfitHeirs>
+    {
+        guard !heirs.isEmpty else { return .load(needs) { self.answer(in: $0) } }
+        let asked = heirs.prefix(batch)
+        let partitions = replica.state.limits.partitions
+        let reads = Dictionary(grouping: asked) { PartitionID(of: $0.uuid, count: partitions) }
+            .sorted { $0.key < $1.key }.flatMap { $0.value.chunks(of: ReadLimits.accounts).map { PeopleRead($0) } }
+        return Self.findPeople(reads[...], found: [], in: replica) { people, replica in
+            let byUser = Dictionary(people.joined().map { ($0.user, $0) }) { first, _ in first }
+            var next = self
+            let areAllUnfit = asked.allSatisfy { user in
+                guard let person = byUser[user], next.change.unfitHeirs.lastResort.count < Self.limit else {
+                    return false
+                }
+                return next.change.unfitHeirs.addIfUnfit(person)
+            }
+            return next.skipUnfit(
+                among: areAllUnfit ? heirs.dropFirst(batch) : [], batch: min(4 * batch, Self.maxBatch), in: replica)
+        }
+    }
+
+    /// Sends the reads one after the other, and passes all their results to `next`.
+    private static func findPeople(
+        _ reads: ArraySlice<PeopleRead>, found: [[Person]], in replica: ReplicaView,
+        then next: @escaping @Sendable ([[Person]], ReplicaView) -> ReadStep<UnfitHeirs>
+    ) -> ReadStep<UnfitHeirs> {
+        guard let read = reads.first else { return next(found, replica) }
+        return .ask(read.request) { answer in
+            guard case .success(let people) = read.result(answer) else { return { _ in .refuse(.unavailable) } }
+            return { findPeople(reads.dropFirst(), found: found + [people], in: $0, then: next) }
         }
     }
 }

@@ -10,6 +10,10 @@ struct MemberTable: Sendable {
         var after: UInt64
         var role: MemberRole
         var hasWritten = false
+
+        func inherits(before other: Standing) -> Bool {
+            (other.role.rawValue, after, user) < (role.rawValue, other.after, other.user)
+        }
     }
 
     /// Memberships that ended, of a former member or of one who came back.
@@ -180,8 +184,12 @@ struct MemberTable: Sendable {
     /// The one who becomes owner when the owner leaves: the longest-standing admin, else member; the lowest id among
     /// those who came at the same seq.
     func successor(without leaving: Set<UserID>) -> UserID? {
-        standings.lazy.filter { !leaving.contains($0.user) }
-            .min { ($1.role.rawValue, $0.after) < ($0.role.rawValue, $1.after) }?.user
+        standings.lazy.filter { !leaving.contains($0.user) }.min { $0.inherits(before: $1) }?.user
+    }
+
+    /// Returns the members in the order in which `successor` chooses them.
+    func successors(without leaving: Set<UserID>) -> [UserID] {
+        standings.filter { !leaving.contains($0.user) }.sorted { $0.inherits(before: $1) }.map(\.user)
     }
 
     /// Members from a row of the tables.

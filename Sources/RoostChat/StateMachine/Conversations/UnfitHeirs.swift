@@ -1,5 +1,6 @@
 package import RoostCore
 internal import RoostModel
+internal import RoostProtocol
 
 /// The members who are passed over when a group needs a new owner.
 package struct UnfitHeirs: Sendable, Equatable, WireRecord {
@@ -15,6 +16,13 @@ package struct UnfitHeirs: Sendable, Equatable, WireRecord {
     }
 
     package var isEmpty: Bool { lastResort.isEmpty && guests.isEmpty }
+
+    /// Adds a guest, a bot or a disabled person to their list. Returns false for anybody else.
+    mutating func addIfUnfit(_ person: Person) -> Bool {
+        guard person.isGuest || person.isBot || person.isDisabled || person.isDeleted else { return false }
+        if person.isGuest { guests.append(person.user) } else { lastResort.append(person.user) }
+        return true
+    }
 
     /// Both lists as one, for encoding. The guests follow a separator, which is an id that no account has.
     private var list: [UserID] { guests.isEmpty ? lastResort : lastResort + [.everybody] + guests }
