@@ -27,9 +27,12 @@ struct AboveMarkRows: StoredExtension {
     func isCounted(_ seq: UInt64, for user: UserID) throws -> Bool { try uncounted(in: seq...seq, for: user) == 0 }
 
     func uncounted(in range: ClosedRange<UInt64>, for user: UserID) throws -> UInt64 {
-        let sql =
-            "SELECT seq, sender, counts_for_others FROM messages_above_marks WHERE conversation = ? AND seq BETWEEN ? AND ?"
-        let rows = try db.rows(sql, key, range.lowerBound, range.upperBound)
+        // SQLite skips the messages of others that count, which after an import can be all of a long history.
+        let sql = """
+            SELECT seq, sender, counts_for_others FROM messages_above_marks
+            WHERE conversation = ? AND seq BETWEEN ? AND ? AND (sender = ? OR NOT counts_for_others)
+            """
+        let rows = try db.rows(sql, key, range.lowerBound, range.upperBound, user)
         var count: UInt64 = 0
         while let row = try rows.next() {
             var message = try Attention.Subject(seq: row.bits(0), sender: UserID(row.uuid(1)))

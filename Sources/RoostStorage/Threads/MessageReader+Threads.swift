@@ -60,21 +60,28 @@ extension MessageReader {
     /// Returns the newest message in the query's range that is in the main line, or in a thread that the reader
     /// follows. Only the newest `ReplyRows.maxCounted` replies are examined.
     func lastConcerning(_ query: MessageQuery) throws -> Message? {
-        let main: Message? = try mainLine(query, ReplyRows(db: db, partition: partition, key: key)).messages.first?
-            .message
         let sql = """
             SELECT seq FROM (
                 SELECT seq, root FROM thread_replies WHERE conversation = ?1 AND seq > ?3 AND seq < ?4
                 ORDER BY seq DESC LIMIT ?5) r
             WHERE EXISTS (SELECT 1 FROM thread_follows WHERE conversation = ?1 AND user = ?2 AND root = r.root AND is_following)
             """
+        // If the reader follows the thread of the newest reply, nothing before that reply matters. This spares each
+        // follower of a long thread the search for the main line, and the count of the thread's replies.
+        if let newest = try db.firstInteger(sql, key, query.wanted.reader, query.after, query.before, 1) {
+            var rest = query
+            rest.after = UInt64(clamping: newest - 1)
+            if let message = try page(rest).messages.first?.message { return message }
+        }
+        let main: Message? = try mainLine(query, ReplyRows(db: db, partition: partition, key: key)).messages.first?
+            .message
         let seqs = try db.rows(
             sql, key, query.wanted.reader, main?.seq ?? query.after, query.before, ReplyRows.maxCounted)
-        var page = MessagePage()
+        var found = MessagePage()
         var bytes = 0
-        while page.messages.isEmpty, let seq = try seqs.next()?.bits(0) {
-            try read(query, seq, seq, &bytes, into: &page)
+        while found.messages.isEmpty, let seq = try seqs.next()?.bits(0) {
+            try read(query, seq, seq, &bytes, into: &found)
         }
-        return page.messages.first?.message ?? main
+        return found.messages.first?.message ?? main
     }
 }
