@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Foundation
+internal import RoostChat
 internal import RoostClient
 internal import RoostModel
 
@@ -32,15 +33,21 @@ private struct ListGroups: AsyncParsableCommand {
 extension AdminClient {
     /// Fetches all groups in whose name each word of `text` is the beginning of a word.
     fileprivate func groups(named text: String) async throws -> [JSONValue] {
-        let search = "/admin/conversations?limit=100&q=\(PercentEncoding.encode(text))"
+        let search = "/admin/conversations?q=\(PercentEncoding.encode(text))"
         var groups: [JSONValue] = []
         var cursor: String? = ""
         while let next = cursor {
-            let page = try await get("\(search)&cursor=\(next)")
+            let page = try await largestPage(of: "\(search)&cursor=\(next)")
             groups += page["conversations"]?.arrayValue ?? []
             cursor = page["next_cursor"]?.stringValue
         }
         return groups
+    }
+
+    /// During an upgrade, the request may reach a node that allows only pages of 100.
+    private func largestPage(of target: String) async throws -> JSONValue {
+        if let page = try? await get("\(target)&limit=\(GroupsRead.maxPage)") { return page }
+        return try await get("\(target)&limit=100")
     }
 
     /// Returns the id of the group that `text` names.

@@ -15,8 +15,21 @@ extension NodeService {
 
     /// Returns a page of all accounts, in the order of their ids.
     func accounts(after: UserID?, limit: UInt32) async throws -> [AccountRecord] {
-        let found = try await askAll { _ in AccountsRead(after: after, limit: limit) }
-        return Array(found.joined().sorted { $0.user < $1.user }.prefix(Int(limit)))
+        // A hash spreads the accounts evenly, so each partition is asked for little more than its share of the page.
+        let share = min(Int(limit), ReadLimits.accounts, 3 * Int(limit) / (2 * configuration.partitions) + 16)
+        var page: [AccountRecord] = []
+        while page.count < limit {
+            let read = AccountsRead(after: page.last?.user ?? after, limit: UInt32(share))
+            let found = try await askAll { _ in read }
+            let sorted = found.joined().sorted { $0.user < $1.user }
+            // A partition that has filled its share may have more, so the list is complete only up to its last account.
+            guard let end = found.filter({ $0.count == share }).compactMap(\.last?.user).min() else {
+                page += sorted
+                break
+            }
+            page += sorted.prefix { $0.user <= end }
+        }
+        return Array(page.prefix(Int(limit)))
     }
 
     /// - Throws: 409 unless somebody other than `user` is an active admin and not a bot.

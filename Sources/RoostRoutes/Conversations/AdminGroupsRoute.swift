@@ -8,6 +8,8 @@ internal import RoostServer
 /// The route with which an operator lists all groups and channels, sorted by name.
 struct AdminGroupsRoute: FeaturePart {
     private static let defaultPage: UInt32 = 50
+    /// A page ends early once its names and descriptions have this many bytes.
+    private static let maxTextBytes: Int = 2 << 20
 
     let services: Services
 
@@ -20,7 +22,8 @@ struct AdminGroupsRoute: FeaturePart {
         guard text.utf8.count <= DisplayName.maxBytes else {
             throw Problem.invalid("q must have at most \(DisplayName.maxBytes) bytes")
         }
-        let limit: UInt32 = try request.query("limit", in: 1...UInt32(ReadLimits.conversations)) ?? Self.defaultPage
+        let wanted: UInt32 = try request.query("limit", in: 1...GroupsRead.maxPage) ?? Self.defaultPage
+        let limit = await node.isUpgraded() ? wanted : min(wanted, UInt32(ReadLimits.conversations))
         let cursor = request.query("cursor") ?? ""
         let after = GroupPlace(base64URL: cursor)
         guard cursor.isEmpty || after != nil else { throw Problem.invalid("cursor is not valid") }
@@ -28,14 +31,28 @@ struct AdminGroupsRoute: FeaturePart {
         let read = GroupsRead(named: text, after: after, limit: limit)
         let found = await node.gather(from: PartitionSet(count: node.configuration.partitions).all) { _ in read }
         if let failure = found.failure { throw Problem(failure) }
-        let page: ArraySlice<GroupPlace> = found.value.flatMap(\.answer).sorted().prefix(Int(limit))
-        let groups: [ConversationSnapshot?] = try await concurrently(page) { [node] in
-            try await node.ask(ConversationRead($0.id, for: nil))
-        }
+        let page = Array(found.value.flatMap(\.answer).sorted().prefix(Int(limit)))
+        let groups = try await describe(page)
+        let hasMore = page.count == Int(limit) || groups.count < page.count
         return .object {
             $0.objects("conversations", groups.compactMap(\.self)) { $0.summary(of: $1) }
-            $0.field("next_cursor", page.count == Int(limit) ? page.last?.base64URL : nil)
+            $0.field("next_cursor", hasMore ? page[groups.count - 1].base64URL : nil)
         }
+    }
+
+    /// Reads the first of the groups: at least `ReadLimits.conversations`, and then as many as fit into a quarter of the
+    /// request's time and into `maxTextBytes`.
+    private func describe(_ places: [GroupPlace]) async throws -> [ConversationSnapshot?] {
+        let end = node.now() + UInt64(node.configuration.timing.httpTimeoutMilliseconds) * 1_000_000 / 4
+        var groups: [ConversationSnapshot?] = []
+        var bytes = 0
+        for batch in places.chunks(of: ReadLimits.conversations) {
+            let more = try await concurrently(batch) { [node] in try await node.ask(ConversationRead($0.id, for: nil)) }
+            groups += more
+            bytes += more.reduce(0) { $0 + ($1?.name?.utf8.count ?? 0) + ($1?.description?.utf8.count ?? 0) }
+            if bytes > Self.maxTextBytes || node.now() >= end { break }
+        }
+        return groups
     }
 }
 

@@ -25,6 +25,10 @@ package protocol GroupStore {
 
 /// Returns to an operator a page of the partition's groups and channels, private ones included.
 package struct GroupsRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    /// The most places on a page. Each page reads the names of all groups, so a whole list is read in large pages. A
+    /// node before version 7 of the protocol returns at most `ReadLimits.conversations`.
+    package static let maxPage: UInt32 = 10_000
+
     package var text: String
     package var after: GroupPlace?
     package var limit: UInt32
@@ -40,7 +44,7 @@ package struct GroupsRead: Sendable, Equatable, DeclaredRead, WireRecord {
 
     package func answer(in replica: ReplicaView) -> ReadStep<[GroupPlace]> {
         let partition = replica.partition
-        let limit = min(Int(limit), ReadLimits.conversations)
+        let limit = Int(min(limit, Self.maxPage))
         return .lookUp(for: nil, .everything) {
             try $0.groups(partition: partition, named: text, after: after, limit: limit)
         }
