@@ -38,6 +38,10 @@ extension History {
     }
 
     private static let maxPartBytes = 8 << 20
+    private static let messagesPerPart = 5_000
+    /// Every part of a chat repeats its members. A part of a large group has this many messages for each member, so that
+    /// the repetitions stay a small share of the work.
+    private static let messagesPerMember = 8
     private static let maxReacting = 1_024
     private static let types = [
         "jpg": "image/jpeg", "jpeg": "image/jpeg", "png": "image/png", "gif": "image/gif", "webp": "image/webp",
@@ -70,7 +74,8 @@ extension History {
     }
 
     /// Returns the next part and advances the bookmark. Returns nil after the last part.
-    package func part(at mark: inout Bookmark, size: Int = 5_000) throws -> Part? {
+    /// - Parameter fixedSize: the most messages in a part, in place of the usual number.
+    package func part(at mark: inout Bookmark, size fixedSize: Int? = nil) throws -> Part? {
         guard mark.chat < chats.count else { return nil }
         var part = Part()
         var directs: Set<Set<String>> = []
@@ -81,6 +86,7 @@ extension History {
                 mark.chat += 1
                 continue
             }
+            let size = fixedSize ?? max(Self.messagesPerPart, Self.messagesPerMember * chat.members.count)
             guard part.records.isEmpty || part.messages + chat.count <= size else { break }
             // Several people of the export may map to one account, so that their direct chats become one conversation.
             // Such chats go into separate parts.

@@ -196,9 +196,14 @@ package final class History {
     /// Returns the accounts to which an import by version 1.1 may have given this person's messages, because that
     /// version treated all names of a bot as one person. The first is the bot's placeholder account.
     package func formerUsernames(of person: Person) -> [String] {
-        guard let bot = person.bot else { return [] }
-        let others = people.filter { $0.bot == bot && $0.key != person.key || $0.key == bot }
-        return [username(of: Person(key: bot, name: bot, hasID: true, isGuest: false))] + others.compactMap(\.account)
+        guard let placeholder = botUsername(of: person) else { return [] }
+        let others = people.filter { $0.bot == person.bot && $0.key != person.key || $0.key == person.bot }
+        return [placeholder] + others.compactMap(\.account)
+    }
+
+    /// Returns the placeholder account of the bot that posts under this person's name, if a bot does.
+    package func botUsername(of person: Person) -> String? {
+        person.bot.map { username(of: Person(key: $0, name: $0, hasID: true, isGuest: false)) }
     }
 
     func isChosen(_ name: String, id: String?) -> Bool { accounts[name.visible] ?? accounts[id ?? ""] != nil }
@@ -210,8 +215,9 @@ package final class History {
     private func checkAccounts() throws -> (byKey: [String: String], absent: [String: String]) {
         var byKey = [String: String]()
         var absent = [String: String]()
+        let byMatch = Dictionary(grouping: people, by: match)
         for (name, account) in accounts.sorted(by: { $0.key < $1.key }) {
-            let keys = people.filter { match(for: $0) == name }.map(\.key)
+            let keys = byMatch[name]?.map(\.key) ?? []
             guard let key = keys.first else {
                 absent[name] = account
                 continue

@@ -116,7 +116,7 @@ struct EarlierImports {
     /// account for such a bot, with the first of its names. The sender of that name keeps the account.
     func findBots() async throws {
         for (index, person) in history.people.enumerated() where person.account == nil {
-            guard let bot = history.formerUsernames(of: person).first,
+            guard let bot = history.botUsername(of: person),
                 try await Import.displayName(of: bot, in: client) == person.name,
                 try await Import.displayName(of: history.username(of: person), in: client) == nil
             else { continue }

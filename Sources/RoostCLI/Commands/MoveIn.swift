@@ -125,17 +125,18 @@ struct MoveIn: ParsableArguments {
     /// Returns the usernames that `--user` gives, by the names in the file.
     func accounts() throws -> [String: String] {
         var accounts: [String: String] = [:]
+        var spellings: [UserID: String] = [:]
         for pair in user {
             let sender = String(pair[..<(pair.lastIndex(of: "=") ?? pair.startIndex)])
             let account = pair.dropFirst(sender.count + 1).trimmingCharacters(in: .whitespaces)
-            try require(
-                !sender.isEmpty && UsernameRules.userID(named: account) != nil,
-                "--user must be a sender and a username, as in --user 'Anna Berg=anna', not \(pair)")
-            // Usernames are compared by the ids that they map to, so that two spellings of a name count as one account.
-            let same = accounts.values.first {
-                UsernameRules.userID(named: $0) == UsernameRules.userID(named: account)
+            guard !sender.isEmpty, let id = UsernameRules.userID(named: account) else {
+                throw Failure(
+                    "--user must be a sender and a username, as in --user 'Anna Berg=anna', not \(pair)", .usage)
             }
-            try require(accounts.updateValue(same ?? account, forKey: sender) == nil, "--user names \(sender) twice")
+            // Usernames are compared by the ids that they map to, so that two spellings of a name count as one account.
+            let spelling = spellings[id] ?? account
+            spellings[id] = spelling
+            try require(accounts.updateValue(spelling, forKey: sender) == nil, "--user names \(sender) twice")
         }
         return accounts
     }

@@ -55,8 +55,12 @@ extension History {
         }
         var moves: [Chat.Move] = []
         var doubts: [(person: Person, line: Int)] = []
+        let left = Set(options.left.map(\.visible))
+        let stillIn = Set(options.stillIn.map(\.visible))
         for (number, member) in roster.members.enumerated() {
-            let answer = answer(for: member)
+            let isStillIn = stillIn.contains(Self.everybody) || member.names.contains(where: stillIn.contains)
+            let answer: MemberTimeline.Answer? =
+                member.names.contains(where: left.contains) ? .left : isStillIn ? .stillIn : nil
             let own = messages[number] ?? []
             let timeline = MemberTimeline(
                 of: member.person, in: chat, events: events[number] ?? [], messages: own, answer: answer)
@@ -71,11 +75,6 @@ extension History {
             moves.append(Chat.Move(person: member.person, isReturn: false, position: position, time: time))
         }
         set(moves.sorted { ($0.position, $0.time) < ($1.position, $1.time) }, doubts: doubts, in: index)
-    }
-
-    private func answer(for member: Roster.Member) -> MemberTimeline.Answer? {
-        if options.left.contains(where: { member.names.contains($0.visible) }) { return .left }
-        return options.stillIn.contains { $0 == Self.everybody || member.names.contains($0.visible) } ? .stillIn : nil
     }
 
     /// The error if `--left` names somebody who is in no chat.

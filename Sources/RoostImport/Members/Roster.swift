@@ -15,6 +15,8 @@ struct Roster {
     /// The indexes in `members`, by the indexes in `History.people`.
     private(set) var indexes: [Int: Int] = [:]
     private var byName: [String: [Int]] = [:]
+    /// The members whom a notice may mean by an unknown name, and by an unknown name that somebody has chosen themselves.
+    private var unknownNames: (plain: [Int], selfChosen: [Int]) = ([], [])
 
     init(of chat: Chat, in history: History, others: [History.StoredMember]) {
         var byAccount: [String: Int] = [:]
@@ -40,6 +42,9 @@ struct Roster {
         }
         for (index, member) in members.enumerated() {
             for name in member.names { byName[name, default: []].append(index) }
+            if member.mayHaveOtherName { unknownNames.plain.append(index) }
+            // A notice may give the self-chosen name of somebody whose messages stand under a phone number.
+            if member.mayHaveOtherName || member.person.name.hasPrefix("+") { unknownNames.selfChosen.append(index) }
         }
         // WhatsApp puts a tilde before the names that people have chosen themselves, but not everywhere.
         for (name, found) in byName where name.hasPrefix("~ ") && byName[String(name.dropFirst(2))] == nil {
@@ -81,11 +86,7 @@ struct Roster {
         case .member(let name):
             candidates = byName[name] ?? []
             if candidates.count == 1 || meaning == .unknown { return candidates.map { ($0, meaning) } }
-        case .other(let name):
-            // A notice may give the self-chosen name of somebody whose messages stand under a phone number.
-            candidates = members.indices.filter {
-                members[$0].mayHaveOtherName || name.hasPrefix("~") && members[$0].person.name.hasPrefix("+")
-            }
+        case .other(let name): candidates = name.hasPrefix("~") ? unknownNames.selfChosen : unknownNames.plain
         // An export has no messages from the time in which its maker was away, so a later one shows their return.
         case .exporter: candidates = isLast ? Array(members.indices) : []
         }

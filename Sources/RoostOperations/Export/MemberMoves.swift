@@ -53,14 +53,16 @@ package struct MemberMoves: Sendable {
         self.stored = stored
         self.heirs = heirs
         self.lastSeq = lastSeq
-        for (index, (move, seqs)) in past.enumerated() {
+        var later = Dictionary(grouping: past) { $0.move.user }.mapValues { $0.map(\.seqs)[...] }
+        for (move, seqs) in past {
+            later[move.user] = later[move.user]?.dropFirst()
             guard let last = self.stored[move.user] else {
                 collect(move, at: move.isReturn ? seqs.after - 1 : seqs.before)
                 continue
             }
             // A past return only ends an absence that is recorded now. It must not undo a removal in Roost.
             guard !move.isReturn, last.after <= seqs.before, last.through ?? .max >= seqs.after else { continue }
-            let back = past[(index + 1)...].first { $0.move.user == move.user }.map { $0.seqs.after - 1 }
+            let back = later[move.user]?.first.map { $0.after - 1 }
             change(move.user, after: seqs.before, through: back)
             self.stored[move.user] =
                 back.map { .init(after: $0, through: last.through) } ?? .init(after: last.after, through: seqs.before)
