@@ -28,8 +28,8 @@ extension MessageReader {
         var bytes = 0
         while page.isWhole, let seq = try rows.next()?.bits(0) {
             guard let found = try undeleted(seq, query), isWanted(found.message) else { continue }
+            let fits = page.messages.isEmpty || query.hasRoom(for: found.message, after: bytes)
             bytes += found.message.payloadBytes
-            let fits = bytes <= query.maxBytes || page.messages.isEmpty
             if fits { page.messages.append(found) }
             page.isWhole = fits && page.messages.count < query.limit
         }

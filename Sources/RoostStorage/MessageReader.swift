@@ -123,8 +123,9 @@ struct MessageReader {
             let known =
                 try needsRelated ? relatedRows(from: row.bits(1), count: query.limit - page.messages.count) : nil
             if let found = try event(row, query, known, isBehind: &page.isBehind) {
+                let fits = page.messages.isEmpty || query.hasRoom(for: found.message, after: bytes)
                 bytes += found.message.payloadBytes
-                guard bytes <= query.maxBytes || page.messages.isEmpty else {
+                guard fits else {
                     page.isWhole = false
                     return
                 }

@@ -118,9 +118,11 @@ struct HistoryRoutes: FeaturePart {
         return await .page(messages)
     }
 
+    /// Returns whether the limit of bytes may have cut a read short. The next message may be larger than `max_content`
+    /// allows now, if it was imported or the setting was lowered.
     private func isFull(_ part: [Message]) -> Bool {
         let bytes = part.reduce(0) { $0 + $1.payloadBytes }
-        return bytes + node.configuration.limits.maxContent > ReadLimits.bytes
+        return bytes >= ReadLimits.bytes / 2 || bytes + node.configuration.limits.maxContent > ReadLimits.bytes
     }
 }
 

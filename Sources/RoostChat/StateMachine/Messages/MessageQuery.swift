@@ -25,6 +25,8 @@ package struct MessageQuery: Sendable {
     package var limit: Int
     /// Approximate limit on the total size of contents.
     package var maxBytes: Int
+    /// A page with fewer bytes than this takes the next message even if that exceeds `maxBytes`.
+    package var minBytes: Int = 0
     /// The current time in microseconds since 1970. Expired messages appear as deleted.
     package var time: Int64
     /// The reader may not see changes above this seq.
@@ -57,6 +59,11 @@ package struct MessageQuery: Sendable {
         self.time = time
         self.changesEnd = changesEnd
         self.hidden = hidden
+    }
+
+    /// Returns whether a page that has `bytes` already may take a further message.
+    package func hasRoom(for message: Message, after bytes: Int) -> Bool {
+        bytes < minBytes || bytes + message.payloadBytes <= maxBytes
     }
 }
 
