@@ -3,6 +3,7 @@ internal import NIOConcurrencyHelpers
 internal import NIOCore
 internal import RoostChat
 internal import RoostCore
+internal import RoostModel
 internal import RoostServer
 
 /// The calling side of `DataRoutes`. It keeps to a rate, and tries the next node when one fails.
@@ -59,6 +60,8 @@ package final class DataClient: Sendable {
     private let onlyReads: Bool
     private let state = NIOLockedValueBox(
         (endpoint: 0, answered: 0, hasAnswered: false, restsUntil: ContinuousClock.now))
+    /// The results that `readAhead` has fetched and `ask` has not returned yet, by their encoded reads.
+    private let resultsAhead: NIOLockedValueBox<[String: ByteBuffer]> = NIOLockedValueBox([:])
 
     /// - Parameters:
     ///   - endpoints: at least one.
@@ -108,9 +111,51 @@ package final class DataClient: Sendable {
     func noteBackup() async throws { _ = try await call("POST", "backed-up") }
 
     func ask<Read: PartitionRead>(_ read: Read, of partition: PartitionID? = nil) async throws -> Read.Answer {
+        let request = read.request.base64URL
+        if partition == nil, let result = resultsAhead.withLockedValue({ $0.removeValue(forKey: request) }) {
+            return try Read.decode(result)
+        }
         let target = "read" + (partition.map { "?partition=\($0)" } ?? "")
-        let body = Array(try JSONEncoder().encode(["request": read.request.base64URL]))
+        let body = Array(try JSONEncoder().encode(["request": request]))
         return try Read.decode(ByteBuffer(bytes: try await call("POST", target, body)))
+    }
+
+    /// Returns the results of many small reads, in their order, with few requests.
+    func ask<Read: PartitionRead>(all reads: [Read]) async throws -> [Read.Answer] {
+        var answers: [Read.Answer] = []
+        for batch in reads.chunks(of: DataRoutes.maxReads) {
+            let first = try await results(of: batch.map(\.request.base64URL))
+            answers += try first.map { try Read.decode($0) }
+            answers += try await concurrently(batch.dropFirst(first.count)) { try await self.ask($0) }
+        }
+        return answers
+    }
+
+    /// Fetches the results of the first reads, as many as one response holds, and returns them. `ask` returns each of
+    /// them once more without a request, until `forgetResultsAhead` is called.
+    @discardableResult
+    func readAhead<Read: PartitionRead>(_ reads: [Read]) async throws -> [Read.Answer] {
+        let requests = reads.prefix(DataRoutes.maxReads).map(\.request.base64URL)
+        let found = try await results(of: requests)
+        resultsAhead.withLockedValue { $0.merge(zip(requests, found)) { _, newer in newer } }
+        return try found.map { try Read.decode($0) }
+    }
+
+    func forgetResultsAhead() { resultsAhead.set([:]) }
+
+    /// Returns the encoded results of the first requests. There are none from a node that takes only single reads.
+    private func results(of requests: [String]) async throws -> [ByteBuffer] {
+        guard requests.count > 1 else { return [] }
+        var body: ByteBuffer
+        do {
+            let encoded = Array(try JSONEncoder().encode(["requests": requests]))
+            body = ByteBuffer(bytes: try await call("POST", "read", encoded))
+        } catch let refusal as Refusal where [400, 413].contains(refusal.status) {
+            return []
+        }
+        var results: [ByteBuffer] = []
+        while let result = body.readLengthPrefixedSlice(as: UInt32.self) { results.append(result) }
+        return results
     }
 
     /// Asks once, and throws any refusal.
@@ -129,6 +174,11 @@ package final class DataClient: Sendable {
             guard refusal.status == 404 || refusal.isTemporary else { throw refusal }
             return nil
         }
+    }
+
+    /// Returns the account of each user, or nil for one who has none.
+    func accounts(of users: [UserID]) async throws -> [AccountRecord?] {
+        try await ask(all: users.map { AccountRead($0) })
     }
 
     func voters(of partition: PartitionID) async throws -> [NodeID] { try await ask(VotersRead(), of: partition) }

@@ -17,6 +17,9 @@ struct DataRoutes: FeaturePart {
     private static let batchNanoseconds: UInt64 = 500_000_000
     /// How long a replica may take to say whether it has a snapshot, and a node to report. One that hangs costs no more.
     private static let answerMilliseconds: Int = 2_000
+    /// The most reads in one request, and the most bytes of their results in its response.
+    static let maxReads: Int = 256
+    private static let maxResultBytes: Int = 4 << 20
 
     let services: Services
 
@@ -38,7 +41,10 @@ struct DataRoutes: FeaturePart {
             }
         }
         // Not a GET, which a link or a URL fetcher on this machine could be made to send.
-        table.post("/admin/data/read", .admin, .revealing) { try await read($0) }
+        table.post("/admin/data/read", .admin, .revealing) { request in
+            guard let texts: [String] = try request.json().optional("requests") else { return try await read(request) }
+            return try await read(many: texts)
+        }
         table.post("/admin/data/piece", .admin, .revealing) { try await piece($0) }
         table.post("/admin/data/losses", .admin) { _ in
             let losses = try await losses()
@@ -71,6 +77,29 @@ struct DataRoutes: FeaturePart {
         return try await node.within(milliseconds: Self.answerMilliseconds) {
             .bytes(try await ask(read, of: partition ?? 0, for: request).mapError(Problem.init).get())
         }
+    }
+
+    /// Responds with the results of the first reads, each after its length. It stops before a read that is refused,
+    /// and when the response is full or has taken long. The caller asks for the rest again.
+    private func read(many texts: [String]) async throws -> Response {
+        guard texts.count <= Self.maxReads else { throw Problem.invalid("requests may hold \(Self.maxReads) reads") }
+        let reads = try texts.map { text in
+            guard let read = ReadRequest(base64URL: text), read.isExport,
+                read.partition(count: node.configuration.partitions) != nil
+            else { throw Problem.invalid("requests must be those of roost export or import, in the node's version") }
+            return read
+        }
+        let end = node.now() + Self.batchNanoseconds
+        var body = ByteBuffer()
+        for batch in reads.chunks(of: 16) where node.now() < end {
+            for answer in try await concurrently(batch, { await node.read($0, of: nil) }) {
+                guard let result = try? answer.get(), body.readableBytes + result.readableBytes <= Self.maxResultBytes
+                else { return .bytes(body) }
+                body.writeInteger(UInt32(result.readableBytes))
+                body.writeImmutableBuffer(result)
+            }
+        }
+        return .bytes(body)
     }
 
     /// Asks the replica on the node that the request names, or else the leader.

@@ -230,7 +230,8 @@ struct ConversationImport {
     func seq(inFile old: UInt64) -> UInt64? { plan.numbers(of: Int128(old)).first.flatMap { seqs[$0] } }
 
     private mutating func flush() async throws {
-        let results = try await job.apply(batch.map { .send($0.send) }, allowing: .conflict, "a message of \(subject)")
+        let results = try await job.apply(
+            batch.map { .send($0.send) }, allowing: [.conflict], "a message of \(subject)")
         for (entry, result) in zip(batch, results) {
             let isMessage = entry.send.change == nil
             let place = entry.place

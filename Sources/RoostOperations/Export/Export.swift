@@ -16,6 +16,9 @@ package struct Export {
         case conversation(ConversationID)
     }
 
+    /// How many conversations are read together.
+    private static let conversationsAtOnce: Int = 128
+
     private let client: DataClient
     private let withPasswords: Bool
     private let filesDirectory: String?
@@ -58,7 +61,7 @@ package struct Export {
             for partition in partitions {
                 let read = IncomingHooksRead(of: nil, for: ChangeMembersCommand.theOperator)
                 hooks = Dictionary(grouping: try await client.ask(read, of: partition), by: \.conversation)
-                for id in try await conversations(in: partition) { try await write(id, for: nil) }
+                try await write(conversations(in: partition), for: nil)
             }
         case .user(let user):
             guard let account = try await client.ask(AccountRead(user)) else {
@@ -66,7 +69,7 @@ package struct Export {
             }
             try await write(account)
             for partition in partitions {
-                for id in try await conversations(of: user, in: partition) { try await write(id, for: user) }
+                try await write(conversations(of: user, in: partition), for: user)
             }
         case .conversation(let id):
             try await write(id, for: nil)
@@ -92,10 +95,8 @@ package struct Export {
         repeat {
             page = try await client.ask(AccountsRead(after: page.last?.user, limit: 250), of: partition)
             // A list of accounts lacks their tokens.
-            let accounts: [AccountRecord] =
-                withPasswords
-                ? try await concurrently(page) { [client] in try await client.ask(AccountRead($0.user)) ?? $0 } : page
-            for account in accounts { try await write(account) }
+            let whole: [AccountRecord?] = withPasswords ? try await client.accounts(of: page.map(\.user)) : page
+            for (listed, account) in zip(page, whole) { try await write(account ?? listed) }
         } while !page.isEmpty
     }
 
@@ -159,6 +160,28 @@ package struct Export {
             found.formUnion(page)
         } while page.count == ReadableConversationsRead.limit
         return found.sorted()
+    }
+
+    private mutating func write(_ ids: [ConversationID], for reader: UserID?) async throws {
+        for batch in ids.chunks(of: Self.conversationsAtOnce) {
+            try await readAhead(batch, for: reader)
+            for id in batch { try await write(id, for: reader) }
+            client.forgetResultsAhead()
+        }
+    }
+
+    /// Makes the reads that every conversation needs for all of these at once, so that a small one takes no request of
+    /// its own.
+    private func readAhead(_ ids: [ConversationID], for reader: UserID?) async throws {
+        try await client.readAhead(ids.map { ArchivedConversationRead($0, after: nil) })
+        try await client.readAhead(ids.filter { !$0.isDerived }.map { ArchivedAccessRead(of: $0) })
+        try await client.readAhead(ids.map { ArchivedFollowsRead(of: $0, for: reader, after: nil) })
+        try await client.readAhead(ids.map { ScheduledRead(of: reader, in: $0) })
+        let pages = try await client.readAhead(ids.map { ArchivedMessagesRead(of: $0, for: reader, after: 0) })
+        try await client.readAhead(
+            pages.compactMap(\.last?.message).map {
+                ArchivedMessagesRead(of: $0.conversation, for: reader, after: $0.seq)
+            })
     }
 
     private mutating func write(_ id: ConversationID, for reader: UserID?) async throws {

@@ -305,6 +305,7 @@ struct MessageLine: ExportLine {
     /// Without seq and `replyTo`: `ConversationPlan` translates those.
     /// - Parameter text: the whole line. Content and meta are taken from it byte for byte.
     func message(_ text: ByteBuffer) throws -> ImportedMessage {
+        let body = try JSONBody(text)
         let files = try (attachments ?? []).map { try $0.attachment(in: "attachments") }
         let sent = try pastTime(sentAt, "sent_at")
         let ttl = expiresAt.flatMap { UInt32(exactly: ($0 - sentAt).rounded()) }
@@ -325,7 +326,6 @@ struct MessageLine: ExportLine {
             sentAt: sent, details: details, state: state)
         var item = ImportedMessage(message: message, markings: pinned == true ? [("pin", .pin(true))] : [])
         try addReactions(to: &item)
-        let body = try JSONBody(text)
         for part in lineExtensions where part.messageFields.contains(where: body.has) {
             try part.read(message: text, into: &item)
         }

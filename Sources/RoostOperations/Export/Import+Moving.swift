@@ -17,11 +17,13 @@ extension Import {
         let issuers = try await client.begin("import", as: Cluster.self).issuers ?? []
         try await client.requireUpgraded()
         let wanted = chosen.map { (name: $0, isChosen: true) } + placeholders.map { (name: $0, isChosen: false) }
+        let stored = try await client.accounts(of: wanted.compactMap { UsernameRules.userID(named: $0.name) })
+        let accounts = Dictionary(stored.compactMap(\.self).map { ($0.user, $0) }) { first, _ in first }
         let found = try await concurrently(wanted) { name, isChosen -> (present: String?, flaw: String?) in
             if isChosen, let linked = try await accountLinked(to: name, in: client) {
                 return (nil, "--user: \(name) is linked to the account \(linked): name that instead")
             }
-            guard let id = UsernameRules.userID(named: name), let account = try await client.ask(AccountRead(id)) else {
+            guard let id = UsernameRules.userID(named: name), let account = accounts[id] else {
                 // A missing account is fine for a placeholder, and for a user of an identity provider. The import
                 // creates their account, and they find it when they first sign in.
                 if !isChosen || issuers.contains(where: { name.hasPrefix($0 + ":") }) { return (nil, nil) }

@@ -37,13 +37,19 @@ extension Import {
     func checkUsers() async throws -> Set<UserID> {
         let mentions = file.users.merging(file.accounts.mapValues(\.mention)) { $1 }
         let users = mentions.sorted { ($0.value.line, $0.key) < ($1.value.line, $1.key) }
-        let found = try await concurrently(users) { user, mention -> (present: UserID?, flaw: String?) in
+        let accounts = try await presentAccounts(of: users.map(\.key))
+        let doubtful = zip(users, accounts).filter { user, present in
+            present.map { !isKnownAsSamePerson($0, user.value) } ?? false
+        }
+        let strangers = try await withoutHistory(Set(doubtful.map { $0.0.key }))
+        let found = zip(users, accounts).map { entry, present -> (present: UserID?, flaw: String?) in
+            let (user, mention) = entry
             let subject = "line \(mention.line): user \(ImportReport.quoted(mention.name))"
-            guard let present = try await presentAccount(user) else {
+            guard let present else {
                 // A username without an account is refused, because whoever registered it later would get its messages.
                 return (nil, file.accounts[user] == nil ? "\(subject) is neither in the file nor in the cluster" : nil)
             }
-            if try await isSamePerson(present, mention) { return (user, nil) }
+            if !strangers.contains(user) { return (user, nil) }
             let name = mention.name.isEmpty ? user.description : mention.name
             let same = present.username.isEmpty ? name : present.username
             return (
@@ -57,7 +63,8 @@ extension Import {
         return Set(found.compactMap(\.present))
     }
 
-    private func isSamePerson(_ present: AccountRecord, _ mention: ImportFile.Mention) async throws -> Bool {
+    /// Returns whether the two accounts alone, or the operator's choice, show that they belong to one person.
+    private func isKnownAsSamePerson(_ present: AccountRecord, _ mention: ImportFile.Mention) -> Bool {
         let given = file.accounts[present.user]?.record
         // The accounts of another product's export have been checked before its first part. An id without a user's
         // line can only have been looked up in this cluster.
@@ -66,30 +73,40 @@ extension Import {
         }
         switch Likeness(of: present, to: given) {
         case .same: return true
-        case .imported where file.users[present.user] == nil: return true
-        case .imported, .unrelated: return try await hasHistory(present.user)
+        case .imported: return file.users[present.user] == nil
+        case .unrelated: return false
         }
     }
 
-    /// Returns whether the cluster's account has some of the history that the file gives to its user. Their own message
-    /// proves it. A membership counts only for somebody who has not written, because a namesake can be added to a group.
-    private func hasHistory(_ user: UserID) async throws -> Bool {
-        var hasWritten = false
-        for plan in file.conversations {
-            let own = plan.messages.filter { $0.sender == user && !$0.isPlaceholder }
-            // The cluster lacks the last message of a newer file, and retention may have removed the first.
-            for place in own.prefix(1) + own.dropFirst().suffix(1) {
-                if try await isStored(place, of: plan) { return true }
-                hasWritten = true
+    /// Returns those of the users whose accounts in the cluster have none of the history that the file gives to them.
+    /// Their own message proves a history. A membership counts only for somebody who has not written, because a namesake
+    /// can be added to a group.
+    private func withoutHistory(_ users: Set<UserID>) async throws -> Set<UserID> {
+        var strangers = users
+        var writers: Set<UserID> = []
+        for plan in file.conversations where !strangers.isEmpty {
+            let written = plan.messages.filter { !$0.isPlaceholder && strangers.contains($0.sender) }
+            let bySender = Dictionary(grouping: written, by: \.sender)
+            writers.formUnion(bySender.keys)
+            let proven = try await concurrently(bySender) { user, own -> UserID? in
+                // The cluster lacks the last message of a newer file, and retention may have removed the first.
+                for place in own.prefix(1) + own.dropFirst().suffix(1) where try await isStored(place, of: plan) {
+                    return user
+                }
+                return nil
             }
+            strangers.subtract(proven.compactMap(\.self))
         }
-        for plan in file.conversations where !hasWritten && plan.members.contains(where: { $0.member.user == user }) {
-            guard try await StoredConversation(plan.head.id, in: client)?.members[user] != nil else { continue }
+        for plan in file.conversations where !strangers.isEmpty {
+            let silent = plan.members.map(\.member.user).filter { strangers.contains($0) && !writers.contains($0) }
+            guard !silent.isEmpty, let stored = try await StoredConversation(plan.head.id, in: client) else { continue }
             // The id of a direct conversation follows from the usernames, so namesakes have one with the same id.
-            guard plan.head.isDirect else { return true }
-            if let last = plan.messages.last, try await isStored(last, of: plan) { return true }
+            if plan.head.isDirect {
+                guard let last = plan.messages.last, try await isStored(last, of: plan) else { continue }
+            }
+            strangers.subtract(silent.filter { stored.members[$0] != nil })
         }
-        return false
+        return strangers
     }
 
     private func isStored(_ place: ConversationPlan.Place, of plan: ConversationPlan) async throws -> Bool {

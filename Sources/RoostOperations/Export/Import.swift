@@ -87,7 +87,7 @@ package struct Import: Sendable {
             let commands = invites.map {
                 ChangeInvitesCommand(of: nil, by: ChangeMembersCommand.theOperator, .create($0))
             }
-            try await apply(commands.map { Command($0) }, allowing: .conflict, "an invite to sign up")
+            try await apply(commands.map { Command($0) }, allowing: [.conflict], "an invite to sign up")
         }
         return messages
     }
@@ -117,11 +117,11 @@ package struct Import: Sendable {
         return plan
     }
 
-    /// Reads an account of the cluster, and remembers whether it is a guest's.
-    func presentAccount(_ user: UserID) async throws -> AccountRecord? {
-        let account = try await client.ask(AccountRead(user))
-        if account?.isGuest == true { guests.withLockedValue { _ = $0.insert(user) } }
-        return account
+    /// Reads accounts of the cluster, and remembers which of them are guests'.
+    func presentAccounts(of users: [UserID]) async throws -> [AccountRecord?] {
+        let accounts = try await client.accounts(of: users)
+        guests.withLockedValue { $0.formUnion(accounts.compactMap { $0?.isGuest == true ? $0?.user : nil }) }
+        return accounts
     }
 
     /// An account that exists stays as it is.
@@ -129,9 +129,9 @@ package struct Import: Sendable {
     private func add(
         _ accounts: [(record: AccountRecord, mention: ImportFile.Mention)], existing: Set<UserID>, to cluster: Cluster
     ) async throws {
-        try await apply(accounts.map { Command($0.record) }, allowing: .conflict, "an account")
-        for (account, mention) in accounts {
-            guard let present = try await presentAccount(account.user) else { continue }
+        try await apply(accounts.map { Command($0.record) }, allowing: [.conflict], "an account")
+        for ((account, mention), present) in zip(accounts, try await presentAccounts(of: accounts.map(\.record.user))) {
+            guard let present else { continue }
             let subject = "user \(ImportReport.quoted(mention.name))"
             guard existing.contains(present.user) || Likeness(of: present, to: account) == .same else {
                 throw NodeRunError(
@@ -164,11 +164,11 @@ package struct Import: Sendable {
     }
 
     @discardableResult
-    func apply(_ commands: [Command], allowing allowed: Rejection? = nil, _ subject: String) async throws
+    func apply(_ commands: [Command], allowing allowed: [Rejection] = [], _ subject: String) async throws
         -> [CommandResult]
     {
         let results = try await client.apply(commands)
-        for case .rejected(let rejection) in results where rejection != allowed {
+        for case .rejected(let rejection) in results where !allowed.contains(rejection) {
             throw NodeRunError(.cannotCreate, "\(subject) was refused: \(Problem(rejection).detail)")
         }
         return results

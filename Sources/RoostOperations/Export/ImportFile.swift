@@ -13,8 +13,9 @@ package struct ImportFile: Sendable {
 
     private struct Header: Decodable { var record: String }
 
-    /// What fits into one call, in Base64 and after a nearly full batch.
-    private static let maxCommandBytes = 128 << 10
+    /// Room for the largest content that `max_content` can allow, and for the other fields of its message. In Base64 and
+    /// after a nearly full batch, this fits into `AdminAPI.maxDataBody`.
+    private static let maxCommandBytes = 2_560 << 10
     /// A message that expired during the import would be deleted, and no older one can follow a deletion.
     private static let shortestLife: Int64 = 600_000_000
     private static let maxFlaws = 20
@@ -127,7 +128,7 @@ package struct ImportFile: Sendable {
 
     private mutating func take(_ bytes: Range<Int>, line: Int, isAfterFlaw: Bool) throws {
         let text = data[bytes]
-        let body = try JSONBody(ByteBuffer(bytes: text))
+        let body = try JSONBody(ByteBuffer(bytes: text), extraDepth: ScheduledLines.extraDepth)
         if let field = body.duplicate { throw Problem.invalid("duplicate field \(ImportReport.quoted(field))") }
         func read<Line: ExportLine>(_ type: Line.Type) throws -> Line {
             let given = try decoder.decode(type, from: text)

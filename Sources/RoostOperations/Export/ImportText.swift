@@ -5,7 +5,8 @@ internal import RoostServer
 /// lines, in UTF-8 or UTF-16. An object may span lines, or share a line with the next object, as it does where two
 /// files were joined.
 struct ImportText: Sequence, IteratorProtocol {
-    private static let maxObjectBytes = 16 << 20
+    /// A line lists all reactions or votes of a message, or all threads of a member, so it can be very long.
+    private static let maxObjectBytes = 1 << 30
     static let chunkBytes = 1 << 16
 
     /// The file's text in UTF-8.
@@ -68,7 +69,7 @@ struct ImportText: Sequence, IteratorProtocol {
         if text.first == UInt8(ascii: "[") {
             return "the file is a JSON array, not one object on each line: convert it with jq -c '.[]'"
         }
-        if text.count > maxObjectBytes { return "the object is larger than \(maxObjectBytes >> 20) MiB" }
+        if text.count > maxObjectBytes { return "the object is larger than \(maxObjectBytes >> 30) GiB" }
         if text.withUnsafeBytes({ (bytes: UnsafeRawBufferPointer) in bytes.contains { $0 < 0x09 } }) {
             return "not text in UTF-8: unpack the file if it is compressed, or save all of it as UTF-8"
         }

@@ -101,11 +101,7 @@ package struct StoredConversation: Sendable {
 
     private func currentGuests() async throws -> [UserID] {
         let current = members.filter(\.value.isCurrent).keys.sorted()
-        let guests: [UserID?] = try await concurrently(current) { [client] user -> UserID? in
-            let account = try await client.ask(AccountRead(user))
-            return account?.isGuest == true ? user : nil
-        }
-        return guests.compactMap { $0 }
+        return try await client.accounts(of: current).compactMap { $0?.isGuest == true ? $0?.user : nil }
     }
 
     /// Passes the messages that earlier imports have added, from `time` on, to `take`, until that returns false.

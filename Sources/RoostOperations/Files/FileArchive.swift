@@ -151,7 +151,8 @@ struct FileArchive: BlobArchive {
                 continue
             }
             if stage != .stored { _ = try await job.client.call("PUT", "uploads/\(id)", Array(bytes)) }
-            let results = try await job.apply([Command(FileCommand(id, .use(use)))], allowing: .limitExceeded, subject)
+            let results = try await job.apply(
+                [Command(FileCommand(id, .use(use)))], allowing: [.limitExceeded], subject)
             if results.first == .rejected(.limitExceeded) {
                 job.note(.attachments, line: line, "\(subject) is left out: too many messages have the same file")
             }

@@ -10,9 +10,10 @@ package struct JSONBody: Sendable, JSONReadable {
 
     package init() {}
 
-    package init(_ text: ByteBuffer) throws(FrameError) {
+    /// - Parameter extraDepth: how many levels the text may be nested beyond the usual limit.
+    package init(_ text: ByteBuffer, extraDepth: Int = 0) throws(FrameError) {
         self.text = text
-        try JSONObject.read(text) {
+        try JSONObject.read(text, extraDepth: extraDepth) {
             for (name, value) in $0.fields where fields.updateValue(value.span, forKey: name) != nil {
                 duplicate = duplicate ?? name
             }

@@ -52,7 +52,8 @@ package struct JSONNode {
         guard span.kind == .array else { return nil }
         var scanner = JSONScanner(bytes, at: span.range.lowerBound)
         var found: [Element]? = []
-        try? scanner.array(depth: 0) {
+        // The array has been checked with its text, so its own level need not count against the limit of nesting.
+        try? scanner.array(depth: -1) {
             if let element = read(JSONNode(bytes: bytes, span: $0)) { found?.append(element) } else { found = nil }
         }
         return found

@@ -13,10 +13,10 @@ package struct JSONObject {
     private static func bit(first: UInt8, length: Int) -> UInt64 { 1 &<< UInt64(Int(first) + 5 * length) }
 
     /// Reads the object whose opening brace is next.
-    init(_ scanner: inout JSONScanner) throws(JSONError) {
+    init(_ scanner: inout JSONScanner, extraDepth: Int = 0) throws(JSONError) {
         bytes = scanner.bytes
         plain.reserveCapacity(12)
-        try scanner.object(depth: 0) { name, value in
+        try scanner.object(depth: -extraDepth) { name, value in
             if name.escaped { return escaped.append((node(name).unquoted, value)) }
             plain.append((name, value))
             filter |= Self.bit(first: bytes[name.range.lowerBound + 1], length: name.range.count - 2)
@@ -24,24 +24,25 @@ package struct JSONObject {
     }
 
     /// Throws unless the whole text is one JSON object.
-    init(_ bytes: UnsafeRawBufferPointer) throws(JSONError) {
+    init(_ bytes: UnsafeRawBufferPointer, extraDepth: Int = 0) throws(JSONError) {
         var scanner = JSONScanner(bytes)
         scanner.skipSpace()
         guard scanner.peek() == UInt8(ascii: "{") else {
             _ = try JSONScanner.check(bytes)
             throw JSONError(offset: scanner.at, reason: "not an object")
         }
-        try self.init(&scanner)
+        try self.init(&scanner, extraDepth: extraDepth)
         try scanner.end()
     }
 
     /// The object points into `text`, so it must not outlive `body`.
+    /// - Parameter extraDepth: how many levels the text may be nested beyond `JSONScanner.maxDepth`.
     package static func read<Value>(
-        _ text: ByteBuffer, _ body: (JSONObject) throws(FrameError) -> Value
+        _ text: ByteBuffer, extraDepth: Int = 0, _ body: (JSONObject) throws(FrameError) -> Value
     ) throws(FrameError) -> Value {
         try text.withUnsafeReadableBytes { bytes -> Result<Value, FrameError> in
             do throws(JSONError) {
-                let object = try JSONObject(bytes)
+                let object = try JSONObject(bytes, extraDepth: extraDepth)
                 return Result { () throws(FrameError) in try body(object) }
             } catch {
                 return .failure(FrameError(code: .invalidJSON, detail: "byte \(error.offset): \(error.reason)"))

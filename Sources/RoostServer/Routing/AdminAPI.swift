@@ -4,6 +4,10 @@ internal import RoostNode
 
 /// The admin port: health, metrics, what an operator asks when something is wrong, and the dashboard that shows it.
 package struct AdminAPI: HTTPService {
+    /// The largest body of a request that a backup, an export or an import makes. It does not depend on `max_http_body`,
+    /// because an import brings messages from a cluster with other limits.
+    private static let maxDataBody: Int = 4 << 20
+
     let router: Router
     private let dashboard: WebPages
 
@@ -18,7 +22,8 @@ package struct AdminAPI: HTTPService {
         let admission = AdminMiddleware(
             node: node, tokens: AdminTokens(configured, own: ownToken), isOnLoopback: isOnLoopback, pages: pages,
             audit: AuditLog(node: node))
-        let memory = MemoryMiddleware(node: node, maxBytes: node.configuration.limits.maxHTTPBody)
+        let memory = MemoryMiddleware(
+            node: node, maxBytes: node.configuration.limits.maxHTTPBody, larger: ("/admin/data/", Self.maxDataBody))
         let middleware: [Route.Access: [any Middleware]] = [
             .probe: [], .visitor: [pages, MemoryMiddleware(node: node, maxBytes: 8_192)],
             .observer: [admission, memory], .admin: [admission, memory, UserNameMiddleware(node: node)],

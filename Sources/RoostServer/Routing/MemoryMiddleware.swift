@@ -11,12 +11,15 @@ struct MemoryMiddleware: Middleware {
     let maxBytes: Int
     /// Nil if the other limits already bound the memory.
     var memory: CallMemory?
+    /// The paths that take larger bodies, by their beginning.
+    var larger: (prefix: String, maxBytes: Int)?
 
     func handle(_ request: Request, next: @escaping Handler) async throws -> Response {
         guard request.kind != .streaming else { return try await next(request) }
         var request = request
         let isRead = request.isRead
         if !isRead {
+            let maxBytes = larger.flatMap { request.path.hasPrefix($0.prefix) ? $0.maxBytes : nil } ?? maxBytes
             try hold(min(request.stream.length ?? maxBytes, maxBytes), request)
             request.body = try await request.stream.read(atMost: maxBytes)
         }

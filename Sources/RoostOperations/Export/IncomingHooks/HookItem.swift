@@ -43,7 +43,7 @@ extension Import {
             copy.creator = ChangeMembersCommand.theOperator
             return Command(copy)
         }
-        if try await apply(byOperator, allowing: .limitExceeded, subject).contains(.rejected(.limitExceeded)) {
+        if try await apply(byOperator, allowing: [.limitExceeded], subject).contains(.rejected(.limitExceeded)) {
             note(.limits, line: plan.line, "incoming webhooks of \(plan.subject) are left out: there are too many")
         }
         try await apply(members, subject)

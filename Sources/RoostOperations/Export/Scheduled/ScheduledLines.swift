@@ -10,6 +10,9 @@ internal import RoostServer
 struct ScheduledLines: LineExtension {
     private struct Files: LineFields { var attachments: [MessageLine.File]? }
 
+    /// How many levels deeper a scheduled message is nested in a member's line than in the request that made it.
+    static let extraDepth: Int = 2
+
     let messageFields: [String] = ["scheduled"]
     let memberFields: [String] = ["scheduled"]
 
@@ -27,9 +30,10 @@ struct ScheduledLines: LineExtension {
         -> [ScheduledMessage]
     {
         do {
-            return try (JSONBody(line).optional("scheduled") ?? []).map { (item: JSONBody) in
+            return try (JSONBody(line, extraDepth: extraDepth).optional("scheduled") ?? []).map { (item: JSONBody) in
                 let text: ByteBuffer = try item.required("message")
-                var given = try ClientSend(parsing: text, contentLimit: 128 << 10, userID: UsernameRules.userID(of:))
+                var given = try ClientSend(
+                    parsing: text, contentLimit: ScheduledMessage.maxBytesOfUser, userID: UsernameRules.userID(of:))
                 let files = try Files(text)
                 given.details?.attachments = try (files.attachments ?? []).map { try $0.attachment(in: "attachments") }
                 if let extensions = given.details?.extensions { given.details?.extensions = extensions.withoutPictures }
@@ -87,9 +91,14 @@ extension ConversationImport {
                 for archive in blobArchives {
                     try await archive.import(files, for: use, by: use.sender, line: entry.line, in: job)
                 }
-                try await job.apply(
-                    [Command(ScheduleCommand(message, replaces: false))], allowing: .conflict,
-                    "a scheduled message of \(entry.subject) (line \(entry.line))")
+                let subject = "a scheduled message of \(entry.subject)"
+                let results = try await job.apply(
+                    [Command(ScheduleCommand(message, replaces: false))], allowing: [.conflict, .limitExceeded],
+                    "\(subject) (line \(entry.line))")
+                // The limits apply to each partition, so a cluster with fewer partitions may lack the room.
+                if results == [.rejected(.limitExceeded)] {
+                    job.note(.limits, line: entry.line, "\(subject) is left out: there are too many")
+                }
             }
         }
     }
