@@ -29,27 +29,27 @@ TEXT = "shall we meet at the lake on Saturday or is Sunday better für alle 明�
 WORDS = TEXT.split()
 
 
-def messages(count: int) -> Iterator[tuple[int, int, int, str]]:
+def messages(count: int, people: int) -> Iterator[tuple[int, int, int, str]]:
     """Number, time, sender and text."""
     chance = random.Random(1)
     for number in range(1, count + 1):
         text = " ".join(chance.choices(WORDS, k=chance.randint(2, 20)))
-        yield number, 1_500_000_000 + 120 * number, chance.randrange(20), text
+        yield number, 1_500_000_000 + 120 * number, chance.randrange(people), text
 
 
-def whatsapp(folder: Path, count: int) -> Path:
+def whatsapp(folder: Path, count: int, people: int) -> Path:
     path = folder / "chat.zip"
     with zipfile.ZipFile(path, "w", zipfile.ZIP_DEFLATED) as archive, archive.open("_chat.txt", "w") as file:
-        for _, sent, sender, text in messages(count):
+        for _, sent, sender, text in messages(count, people):
             stamp = time.strftime("%d.%m.%y, %H:%M:%S", time.gmtime(sent))
             file.write(f"[{stamp}] Person {sender}: {text}\r\n".encode())
     return path
 
 
-def telegram(folder: Path, count: int) -> Path:
+def telegram(folder: Path, count: int, people: int) -> Path:
     with (folder / "result.json").open("w") as file:
         file.write('{"name":"Lake","type":"private_supergroup","id":1,"messages":[')
-        for number, sent, sender, text in messages(count):
+        for number, sent, sender, text in messages(count, people):
             entry: dict[str, Any] = {"id": number, "type": "message", "date_unixtime": str(sent), "text": text}
             entry |= {"from": f"Person {sender}", "from_id": f"user{sender}"}
             entry["text_entities"] = [{"type": "plain", "text": text}]
@@ -64,12 +64,13 @@ def telegram(folder: Path, count: int) -> Path:
     return folder / "result.json"
 
 
-def slack(folder: Path, count: int) -> Path:
-    users = [{"id": f"U{number}", "real_name": f"Person {number}"} for number in range(20)]
+def slack(folder: Path, count: int, people: int) -> Path:
+    users = [{"id": f"U{number}", "real_name": f"Person {number}"} for number in range(people)]
     with zipfile.ZipFile(folder / "slack.zip", "w", zipfile.ZIP_DEFLATED) as archive:
         archive.writestr("users.json", json.dumps(users))
         archive.writestr("channels.json", json.dumps([{"id": "C1", "name": "lake", "members": ["U0", "U1"]}]))
-        for day, some in groupby(messages(count), lambda message: time.strftime("%F", time.gmtime(message[1]))):
+        days = groupby(messages(count, people), lambda message: time.strftime("%F", time.gmtime(message[1])))
+        for day, some in days:
             entries = []
             for number, sent, sender, text in some:
                 entry: dict[str, Any] = {"type": "message", "ts": f"{sent}.000100", "user": f"U{sender}", "text": text}
@@ -88,7 +89,7 @@ FORMATS = {"whatsapp": whatsapp, "telegram": telegram, "slack": slack}
 
 
 def measure(program: str, product: str, count: int, folder: Path) -> None:
-    export = FORMATS[product](folder, count)
+    export = FORMATS[product](folder, count, people=20)
     write_cluster_json(folder, local_nodes((f"n{n}" for n in range(3)), PORT), cluster="import")
     with LocalCluster(folder, program, log="nowhere") as cluster:
         cluster.up()
