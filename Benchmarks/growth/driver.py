@@ -77,7 +77,7 @@ class Driver(LocalCluster):
         if self.processes:
             self.kill(0)
         write_cluster_json(self.directory, [self.node], **settings)
-        self.start_node(0)
+        self.start_node(0, "--exit-with-parent")
         self.wait_until_ready()
 
     def request(self, method: str, path: str, body: Any = None, token: str | None = None) -> tuple[int, Any]:

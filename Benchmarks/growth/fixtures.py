@@ -43,7 +43,7 @@ class Fixtures(ExitStack):
         self.guests = id_of("guests")
         self.few = id_of("few")
         self.seqs = SEQS
-        self.last_reply = 3 + 600 * scene.scale
+        self.last_reply = 3 + 800 * scene.scale
         self.password = PASSWORD
         self.outside = scene.outside
         self.id = new_id()
@@ -96,7 +96,22 @@ class Fixtures(ExitStack):
     def _group(self, owner: Person, members: list[str]) -> Any:
         return self._call("POST ~", {"type": "group", "name": self.name, "user_ids": members}, owner)["id"]
 
+    def _rotate_keys(self) -> Any:
+        """Returns the new key's id, once that key signs."""
+        made = self._call("POST /admin/keys/rotate")["id"]
+        for _ in range(600):
+            if any(key["id"] == made and key["signs"] for key in self._call("GET /admin/keys")):
+                return made
+            time.sleep(0.1)
+        raise TimeoutError("the new key does not sign")
+
     # People
+
+    @cached_property
+    def open_name(self) -> str:
+        """A username that anybody may register."""
+        self._call("PUT /api/team", {"registration": "open"}, self.ann)
+        return self.name
 
     @cached_property
     def stranger(self) -> Person:
@@ -220,8 +235,8 @@ class Fixtures(ExitStack):
     @cached_property
     def signing_key(self) -> Any:
         """A key that another has replaced before it signed anything."""
-        replaced = self._call("POST /admin/keys/rotate")["id"]
-        self._call("POST /admin/keys/rotate")
+        replaced = self._rotate_keys()
+        self._rotate_keys()
         return replaced
 
     @cached_property

@@ -14,7 +14,6 @@ import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, suppress
-from dataclasses import asdict, dataclass
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
@@ -24,52 +23,14 @@ from fairness import floods
 from fixtures import Fixtures
 from meter import Cost
 from operation import Operation
+from result import HEADING, Result
 from scene import Scene
 from table import OPERATIONS
 
-MAX_TURN_MS = 50
-MAX_RATIO = 2
-MAX_GROWING_RATIO = 14
 LINGER_SECONDS = 1.2
 MAX_RUNS = 5
 LONG_RUN_MS = 1_000
 """An operation that has cost this much is not repeated."""
-
-
-@dataclass
-class Result:
-    """The least CPU time of all runs, since other work of the node only adds to it, and the longest turn of all."""
-
-    label: str
-    grows: str
-    noise_ms: float
-    small_ms: float = 0
-    large_ms: float = 0
-    turn_ms: float = 0
-    error: str = ""
-
-    @property
-    def ratio(self) -> float:
-        return self.large_ms / max(self.small_ms, self.noise_ms)
-
-    @property
-    def max_ratio(self) -> float:
-        return MAX_GROWING_RATIO if self.grows else MAX_RATIO
-
-    @property
-    def excess(self) -> float:
-        """The ratio as a multiple of the highest that is allowed."""
-        return self.ratio / self.max_ratio
-
-    @property
-    def breaches(self) -> list[str]:
-        found = {"GROWS": self.excess > 1, "LONG TURN": self.turn_ms > MAX_TURN_MS, self.error: bool(self.error)}
-        return [name for name, applies in found.items() if applies]
-
-    def __str__(self) -> str:
-        figures = f"{self.ratio:6.1f} {self.small_ms:9.1f} {self.large_ms:9.1f} {self.turn_ms:7.0f}"
-        remarks = [f"may grow with {self.grows}"] * bool(self.grows) + self.breaches
-        return f"{figures}  {self.label}{': ' * bool(remarks)}{', '.join(remarks)}"
 
 
 class Outside(BaseHTTPRequestHandler):
@@ -105,7 +66,7 @@ def run_once(operation: Operation, scene: Scene, lingers: bool) -> Cost:
                 action()
                 time.sleep(linger_seconds)
                 cost.is_cut_off = not scene.meter.settle(scene.timeout_seconds)
-        cost.cpu_ms += scene.command_cpu_ms
+        cost.command_cpu_ms = scene.command_cpu_ms
         if cost.is_cut_off:
             scene.restart()
             scene.connect()
@@ -114,7 +75,7 @@ def run_once(operation: Operation, scene: Scene, lingers: bool) -> Cost:
 
 def measure(operation: Operation, scenes: list[Scene], pool: ThreadPoolExecutor, lingers: bool) -> Result:
     """Runs an operation in both teams at once. It is repeated unless it is very cheap or very costly."""
-    result = Result(operation.label, operation.grows, operation.noise_ms)
+    result = Result(operation.label, operation.grows)
     runs: list[list[Cost]] = []
     while len(runs) < MAX_RUNS:
         pending = [pool.submit(run_once, operation, scene, lingers) for scene in scenes]
@@ -123,14 +84,9 @@ def measure(operation: Operation, scenes: list[Scene], pool: ThreadPoolExecutor,
         if result.error:
             break
         runs.append([each.result() for each in pending])
-        result.small_ms = min(small.cpu_ms for small, _ in runs)
-        result.large_ms = min(large.cpu_ms for _, large in runs)
-        result.turn_ms = max(cost.turn_ms for run in runs for cost in run)
-        if any(cost.is_cut_off for cost in runs[-1]):
-            result.error = "TIMED OUT, so it costs more"
-        is_cheap = result.large_ms < result.max_ratio * result.noise_ms
+        result.record(runs)
         is_confirmed = result.excess <= 1 and (len(runs) > 1 or lingers)
-        if result.error or is_cheap or is_confirmed or result.large_ms > LONG_RUN_MS:
+        if result.error or result.is_negligible or is_confirmed or result.total_ms > LONG_RUN_MS:
             break
     return result
 
@@ -148,7 +104,7 @@ def parse_arguments() -> argparse.Namespace:
 def main() -> int:
     options = parse_arguments()
     program = options.program.resolve()
-    results = []
+    results: list[Result] = []
     with ExitStack() as stack:
         directory = Path(stack.enter_context(tempfile.TemporaryDirectory()))
         server = stack.enter_context(ThreadingHTTPServer(("127.0.0.1", 0), Outside))
@@ -162,17 +118,21 @@ def main() -> int:
         problems = gaps(program, [tool["name"] for tool in tools])
         for operation in OPERATIONS:
             if re.search(options.only, operation.label):
-                results.append(measure(operation, scenes, pool, operation.lingers or options.linger))
-                print(time.strftime("%T"), results[-1], file=sys.stderr)
+                result = measure(operation, scenes, pool, operation.lingers or options.linger)
+                for earlier in results:
+                    if earlier.label == operation.like:
+                        result.compare(earlier)
+                results.append(result)
+                print(time.strftime("%T"), result, file=sys.stderr)
         if re.search(options.only, "flood"):
             problems += [f"a flood of {label} stalls others: {found}" for label, found in floods(scenes[1]) if found]
 
     results.sort(key=lambda result: (not result.breaches, -result.excess))
-    print(" ratio  small ms  large ms turn ms", *results, *problems, sep="\n")
+    print(HEADING, *results, *problems, sep="\n")
     breaches = sum(bool(result.breaches) for result in results) + len(problems)
     print(f"{len(results)} rows, {breaches} breaches")
     if options.json:
-        rows = [asdict(result) | {"ratio": result.ratio, "breaches": result.breaches} for result in results]
+        rows = [result.as_json() for result in results]
         options.json.write_text(json.dumps({"operations": rows, "problems": problems}, indent=1))
     return 1 if breaches else 0
 

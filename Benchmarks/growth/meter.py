@@ -21,6 +21,7 @@ QUIET_CPU_MS = 1.0
 @dataclass
 class Cost:
     cpu_ms: float = 0
+    command_cpu_ms: float = 0
     turn_ms: float = 0
     is_cut_off: bool = False
     """The time ran out, so the real cost is higher."""

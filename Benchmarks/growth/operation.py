@@ -3,7 +3,7 @@
 import re
 from collections.abc import Callable
 from dataclasses import KW_ONLY, dataclass
-from typing import Any, ClassVar
+from typing import Any
 
 from driver import ADMIN_PATHS, Session, mcp_call
 from fixtures import PLACEHOLDER, Fixtures
@@ -24,8 +24,8 @@ class Operation:
     """What the operation reads or returns that is ten times as large in the large team. Without it, nothing is."""
     lingers: bool = False
     """Whether a timer starts further work within a second, which is waited for and counted."""
-    noise_ms: ClassVar[float] = 3
-    """A ratio is taken to at least this cost, because smaller ones vary too much."""
+    like: str = ""
+    """The label of an earlier row that reads as much, so that the two should cost about the same."""
 
     @property
     def name(self) -> str:
@@ -104,8 +104,6 @@ class Tool(Operation):
 
 class Command(Operation):
     """`what` is the arguments of `roost`."""
-
-    noise_ms = 25
 
     @property
     def name(self) -> str:

@@ -65,7 +65,6 @@ class Scene(Driver):
             self.call("POST", f"/admin/users/{self.ids[name]}/password", {"password": PASSWORD})
         self.ann = self.log_in("ann")
         self.bob = self.log_in("bob")
-        self.call("PUT", "/api/team", {"registration": "open"}, self.ann.token)
         for name in self.people[-10 * self.scale :]:
             self.call("PUT", f"/admin/users/{self.ids[name]}/role", {"role": "admin"})
             self.call("POST", "/api/team/invites", {}, self.token_of(name))
@@ -140,7 +139,7 @@ class Scene(Driver):
             {"poll": {"options": ["yes", "no"]}, "votes_by_user": votes},
             {"reactions_by_user": reactions, "sender_id": "ann"},
             *[{}, {"content": "lunch", "mentions": ["bob"]}, {}] * 100 * self.scale,
-            *[{"thread": SEQS["thread"]}] * 300 * self.scale,
+            *[{"thread": SEQS["thread"]}] * 500 * self.scale,
         ]
         # Those who are online have read the main line, but not the long thread that they follow.
         marks = {
