@@ -387,9 +387,9 @@ class Fixtures(ExitStack):
 
     @cached_property
     def telegram(self) -> str:
-        """A chat with 5,000 messages by 250 people, or ten times as many of both. The webhook does not get them."""
+        """A chat with 2,500 messages by 400 people, or ten times as many of both. The webhook does not get them."""
         self._call("POST /admin/hooks/$webhook/pause")
-        return self._export("telegram", 5_000)
+        return self._export("telegram", 2_500)
 
     @cached_property
     def whatsapp(self) -> str:
@@ -400,7 +400,7 @@ class Fixtures(ExitStack):
         return self._export("slack", 500)
 
     def _export(self, product: str, messages: int) -> str:
-        return str(FORMATS[product](Path(self.folder), messages * self.scene.scale, 250 * self.scene.scale))
+        return str(FORMATS[product](Path(self.folder), messages * self.scene.scale, 400 * self.scene.scale))
 
 
 def _part(whole: Any, name: str) -> Any:
