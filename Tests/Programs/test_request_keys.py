@@ -20,19 +20,20 @@ def test_what_was_read_can_be_put_back(team: Team, ann: User, bob: User, group: 
     ann.call("PUT", "/me", {"status": {"text": "away"}, "quiet_hours": hours, "meta": {"any": {"key": 1}}})
     root = bob.send(group, "root")
     bob.send(group, "reply", thread=root, mentions=[ann.id])
-    tokens = {
-        "/api/me": ann.token,
-        "/api/settings": ann.token,
-        "/api/conversations/{conversation_id}": ann.token,
-        "/api/conversations/{conversation_id}/me": ann.token,
-        "/api/server/users/{user}": team.key,
+    paths = {
+        "/api/me",
+        "/api/settings",
+        "/api/conversations/{conversation_id}",
+        "/api/conversations/{conversation_id}/me",
     }
-    # These need a team, and a device that is being linked. `test_teams.py` puts the team's settings back.
-    others = {"/api/team", "/api/me/link-codes/{link_id}"}
-    assert tokens.keys() == routes_that_read_and_replace() - others
-    for path, token in tokens.items():
-        url = team.urls[0] + path.format(conversation_id=group, user=ann.id)
-        succeed("PUT", url, succeed("GET", url, token=token), token)
+    # `test_teams.py` puts the team's settings back. The other routes read something else than they take.
+    others = {"/api/team", "/api/me/link-codes/{link_id}", "/api/team/ownerless/{conversation_id}", "/files/{file_id}"}
+    assert paths == routes_that_read_and_replace() - others
+    for path in paths:
+        url = team.urls[0] + path.format(conversation_id=group)
+        succeed("PUT", url, succeed("GET", url, token=ann.token), ann.token)
+    url = f"{team.urls[0]}/api/server/users/{ann.id}"
+    succeed("PUT", url, succeed("PUT", url, {}, team.key), team.key)
 
 
 def test_a_scheduled_message_can_be_put_back(ann: User, group: str) -> None:

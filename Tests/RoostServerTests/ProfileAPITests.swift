@@ -102,8 +102,8 @@ import Testing
     @Test func aTokenIsRenewedAsItWas() async throws {
         try await TestServer.run { server in
             let connection = try await server.connect()
+            _ = try await connection.call("POST", "/api/register", body: #"{"username":"ada","password":"first"}"#)
             let body = #"{"username":"ada","password":"first","device_id":"phone"}"#
-            _ = try await connection.call("POST", "/api/register", body: body)
             let login = try await connection.call("POST", "/api/login", body: body)
             let token = try #require(login.object["access_token"] as? String)
             let renewed = try await connection.call("POST", "/api/token", token: token)

@@ -38,9 +38,10 @@ import Testing
     @Test func onlyAnAdminKeyGetsAnAdminsPowers() async throws {
         try await TestServer.run { server in
             let root = try await server.user("root", role: .admin)
-            let body = #"{"user":"root","password":"long enough"}"#
+            let user = #"{"user":"root"}"#
+            let body = #"{"password":"long enough"}"#
             for (key, status) in try await [(server.apiKey(), 403), (server.apiKey("admin"), 200)] {
-                #expect(try await server.once("POST", "/api/server/tokens", key, body).status == status)
+                #expect(try await server.once("POST", "/api/server/tokens", key, user).status == status)
                 #expect(try await server.once("PUT", "/api/server/users/root", key, body).status == status)
                 #expect(try await server.once("POST", "/admin/users/root/password", key, body).status == status)
                 let path = "/api/presence/nodes?user_ids=\(root.id)"
@@ -140,7 +141,7 @@ import Testing
             #expect(try await put(#"{"avatar":null}"#).text.contains(#""name":"Ann","avatar":null"#))
 
             let login = #"{"username":"ann","password":"second"}"#
-            try await server.once("POST", "/admin/users/ann/password", key, login)
+            try await server.once("POST", "/admin/users/ann/password", key, #"{"password":"second"}"#)
             #expect(try await server.me(token).status == 401)
             #expect(try await server.once("POST", "/api/login", nil, login).status == 200)
             #expect(try await put(#"{"disabled":true}"#).status == 200)

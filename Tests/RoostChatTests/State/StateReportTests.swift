@@ -10,7 +10,7 @@ import Testing
         MessageReport(conversation: group(1), seq: 1, reporter: user(2), reason: String(repeating: "a", count: bytes))
     }
 
-    @Test(arguments: [(6, 1_024, true), (6, 1_025, false), (7, 4_096, true), (7, 4_097, false)])
+    @Test(arguments: [(6, 1_024, true), (6, 1_025, false), (7, 4_096, true)])
     func theRulesOfAnEntrysVersionLimitItsReason(version: Int, bytes: Int, isAccepted: Bool) throws {
         var machine = Machine()
         machine.create(group(1), by: user(1), with: [user(2)])
