@@ -13,7 +13,7 @@ from team import PASSWORD, PATIENCE, ROOST, User, request, succeed
 #
 # `group` is a group's own invite, and `plain` and `groups` are sign-up links. `ended` is a revoked link like `groups`,
 # and `ex_guest` is a revoked guest link. The word `strict` means that `sign_on_needs_invite` is on. Ways that take no
-# link are offered one anyway.
+# link are offered one anyway, and refuse it with `no_field` or `usage`.
 NEWCOMER = read_table("""
                      none     group      plain     groups     guest    setup    ended    ex_guest wrong
     register open    member:D member:DG+ member:D  member:DG+ guest:G+ admin:D+ member:D unknown  member:D
@@ -22,9 +22,9 @@ NEWCOMER = read_table("""
     sign_on strict   required required   member:D+ member:DG+ guest:G+ admin:D+ required unknown  required
     token            member:D member:D   member:D  member:D   member:D member:D member:D member:D member:D
     token strict     required required   required  required   required required required required required
-    readmit strict   member:D member:D   member:D  member:D   member:D member:D member:D member:D member:D
-    server strict    member:D member:D   member:D  member:D   member:D member:D member:D member:D member:D
-    admin strict     member:D member:D   member:D  member:D   member:D member:D member:D member:D member:D
+    readmit strict   member:D no_field   no_field  no_field   no_field no_field no_field no_field no_field
+    server strict    member:D no_field   no_field  no_field   no_field no_field no_field no_field no_field
+    admin strict     member:D no_field   no_field  no_field   no_field no_field no_field no_field no_field
     command strict   member:D usage      usage     usage      usage    usage    usage    usage    usage
     import strict    member   member     member    member     member   member   member   member   member
 """)
@@ -36,9 +36,9 @@ MEMBER = read_table("""
     sign_on strict   member:D member:DG+ member:D! member:DG+ member:D! admin:D+  member:D member:D member:D
     token            member:D member:D   member:D  member:D   member:D  member:D  member:D member:D member:D
     token strict     member:D member:D   member:D  member:D   member:D  member:D  member:D member:D member:D
-    readmit strict   taken    taken      taken     taken      taken     taken     taken    taken    taken
-    server strict    member:D member:D   member:D  member:D   member:D  member:D  member:D member:D member:D
-    admin strict     taken    taken      taken     taken      taken     taken     taken    taken    taken
+    readmit strict   taken    no_field   no_field  no_field   no_field  no_field  no_field no_field no_field
+    server strict    member:D no_field   no_field  no_field   no_field  no_field  no_field no_field no_field
+    admin strict     taken    no_field   no_field  no_field   no_field  no_field  no_field no_field no_field
     command strict   taken    usage      usage     usage      usage     usage     usage    usage    usage
     import strict    member:D member:D   member:D  member:D   member:D  member:D  member:D member:D member:D
     join             member:D member:DG+ unknown   member:DG+ unknown   unknown   unknown  unknown  unknown
@@ -47,7 +47,7 @@ GUEST = read_table("""
                      none     group      plain     groups     guest     setup     ended     ex_guest  wrong
     sign_on strict   guest    guest!     guest!    guest!     guest!    guest!    guest     guest     guest
     token strict     guest    guest      guest     guest      guest     guest     guest     guest     guest
-    server strict    guest    guest      guest     guest      guest     guest     guest     guest     guest
+    server strict    guest    no_field   no_field  no_field   no_field  no_field  no_field  no_field  no_field
     import strict    guest    guest      guest     guest      guest     guest     guest     guest     guest
     join             guest    forbidden  forbidden forbidden  forbidden forbidden forbidden forbidden forbidden
 """)
@@ -58,6 +58,7 @@ REFUSALS = {
     "unknown_invite": "unknown",
     "username_taken": "taken",
     "conflict": "taken",
+    "invalid_field": "no_field",
 }
 
 
@@ -70,7 +71,11 @@ def sign_on(acme, name, **fields):
 
 
 def use_token(acme, name, **fields):
-    return request("PUT", acme.urls[0] + "/api/me", {"about": "new", **fields}, acme.sign_app_token(name[4:]))
+    """The token alone makes the account, so a request with a link is refused, and then repeated without it."""
+    url = acme.urls[0] + "/api/me"
+    token = acme.sign_app_token(name[4:])
+    assert not fields or outcome(request("PUT", url, fields, token)) in ("invalid_field", "invite_required")
+    return request("PUT", url, {"about": "new"}, token)
 
 
 def readmit(acme, name, **fields):
