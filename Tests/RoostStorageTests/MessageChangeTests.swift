@@ -286,7 +286,7 @@ struct MessageChangeTests {
         let last: UInt64 = 21_000
         for number in 2...last { try replica.apply(event(number, "2", by: author, details: MessageDetails(ttl: 5))) }
         #expect(try unread(replica, at: .max) == [1, 1] && unread(replica) == [last, 1])
-        var query = newest(at: .max)
+        var query = newest(at: 60_000_000)
         query.before = last + 1
         #expect(try replica.store.newest(query)?.seq == 1)
         query.after = 1
