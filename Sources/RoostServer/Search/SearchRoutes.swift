@@ -1,5 +1,5 @@
 internal import NIOHTTP1
-package import RoostChat
+internal import RoostChat
 internal import RoostModel
 package import RoostNode
 internal import RoostProtocol
