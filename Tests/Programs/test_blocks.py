@@ -1,9 +1,10 @@
-"""A block that is made while a stranger's first message is under way."""
+"""Blocks that are made while a stranger's first message is under way, or that change many conversations."""
 
+import asyncio
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
-from company import exchange, frame
+from company import Company, exchange, frame, session_of, until_op
 from team import Team, until
 
 
@@ -41,3 +42,23 @@ def test_a_block_reaches_the_conversation_that_is_created_after_it(tmp_path):
             assert exchange(stranger, [frame("send", to_user=ann.id, content="second")]) == ["accepted"]
             assert "second" not in [message["content"] for message in ann.messages(chat["id"])]
         server.shutdown()
+
+
+def test_a_block_updates_more_conversations_than_one_turn_begins(tmp_path):
+    with Company(tmp_path, 19_490, 1, limits={"messages_per_second_user": 0}) as company:
+        ann = company.user("Анна")
+        bob = company.user("Bob")
+        groups = {ann.group(f"group {number}", bob) for number in range(200)}
+        for group in groups:
+            ann.send(group, "look", mentions=[bob.id])
+
+        async def follow():
+            async with session_of(bob, "changes,signals,state") as socket:
+                await until_op(socket, "caught_up")
+                bob.call("PUT", f"/blocks/{ann.id}")
+                while groups:
+                    conversation = (await until_op(socket, "conversation"))["conversation"]
+                    if conversation.get("mentions") == 0:
+                        groups.discard(conversation["id"])
+
+        asyncio.run(follow())

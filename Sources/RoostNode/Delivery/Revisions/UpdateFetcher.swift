@@ -1,3 +1,4 @@
+internal import DequeModule
 internal import OrderedCollections
 import RoostChat
 internal import RoostCore
@@ -11,6 +12,9 @@ final class UpdateFetcher: NodeFeature {
     /// The pause after a round, in milliseconds. It grows by a millisecond for every two sessions, up to the maximum.
     private static let pause: ClosedRange<Int> = 40...500
     private static let retryMilliseconds: Int = 250
+    /// The most first rounds that begin together. One event, such as a block, can outdate all conversations of a user,
+    /// and beginning all their rounds at once would hold up the event loop.
+    private static let maxBeginning: Int = 64
 
     let life: NodeLife
     private let leaders: LeaderCalls
@@ -18,6 +22,10 @@ final class UpdateFetcher: NodeFeature {
     /// The sessions that wait for each conversation's next round. A session is identified by its slot, its number on
     /// this node.
     private var rounds = Rounds<ConversationID, OrderedSet<UInt32>>(nobody: [])
+    /// The number of first rounds that are about to begin.
+    private var beginning: Int = 0
+    /// The conversations whose first rounds wait for a later turn. Each is here at most once, and is also in `rounds`.
+    private var postponed = Deque<ConversationID>()
     private var isStopped: Bool = false
 
     init(_ parts: FeatureParts) {
@@ -33,12 +41,28 @@ final class UpdateFetcher: NodeFeature {
 
     func stop() {
         rounds.removeAll()
+        postponed.removeAll()
         isStopped = true
     }
 
     func add(_ slot: UInt32, to conversation: ConversationID) {
-        guard !isStopped else { return }
-        if rounds.join(conversation, { $0.append(slot) }) { schedule(after: 0) { $0.beginRound(conversation) } }
+        guard !isStopped, rounds.join(conversation, { $0.append(slot) }) else { return }
+        guard beginning < Self.maxBeginning else {
+            if postponed.isEmpty { schedule(afterMilliseconds: 1) { $0.beginPostponed() } }
+            return postponed.append(conversation)
+        }
+        beginning += 1
+        schedule(after: 0) {
+            $0.beginning -= 1
+            $0.beginRound(conversation)
+        }
+    }
+
+    private func beginPostponed() {
+        let due = Array(postponed.prefix(Self.maxBeginning))
+        postponed.removeFirst(due.count)
+        if !postponed.isEmpty { schedule(afterMilliseconds: 1) { $0.beginPostponed() } }
+        for conversation in due { beginRound(conversation) }
     }
 
     private func beginRound(_ conversation: ConversationID) {
