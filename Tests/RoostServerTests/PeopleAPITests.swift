@@ -72,6 +72,31 @@ import Testing
         }
     }
 
+    @Test func aPartitionWithMoreThanItsShareIsAskedAgain() async throws {
+        try await TestServer.run(node: FakeNode { $0.auth.listsPeople = true }) { server in
+            let ada = try await server.user("ada")
+            let connection = try await server.connect()
+            let names: [String] = (100..<300).map { "person\($0)" }
+            server.node.state.withLockedValue {
+                $0.onReadAll = { partition, request in
+                    guard let read = request.read as? ListPeopleRead else { return nil }
+                    #expect(read.limit < 100, "no partition is asked for a whole page")
+                    // The second partition has every tenth person, and the first has all others.
+                    let own: [String] = names.filter { Int(partition.value) == ($0.hasSuffix("0") ? 1 : 0) }
+                    let people: [ListedPerson] = own.map {
+                        ListedPerson(key: $0, person: Person(user: UserID(foldedUsername: $0), username: $0))
+                    }
+                    let rest: [ListedPerson] = people.filter { person in read.after.map { $0 < person.place } ?? true }
+                    return read.answer(Array(rest.prefix(Int(read.limit))))
+                }
+            }
+            let page = try await connection.call("GET", "/api/people?limit=100", token: ada.token).object
+            let users = try #require(page["users"] as? [[String: Any]])
+            #expect(users.compactMap { $0["username"] as? String } == Array(names.prefix(100)))
+            #expect(page["next_cursor"] is String)
+        }
+    }
+
     @Test func pagesAreMergedFromAllPartitions() async throws {
         try await TestServer.run(node: FakeNode { $0.auth.listsPeople = true }) { server in
             let (ada, connection) = (try await server.user("ada"), try await server.connect())

@@ -39,16 +39,13 @@ struct AccessRoutes: FeaturePart {
         let cursor = request.query("cursor") ?? ""
         let after = DirectoryPlace(base64URL: cursor)
         guard cursor.isEmpty || after != nil else { throw Problem.invalid("cursor is not valid") }
-        let partitions = PartitionSet(count: node.configuration.partitions).all
-        let read = DirectoryRead(named: text, for: user, after: after, limit: limit)
-        let found = await node.gather(from: partitions) { _ in read }
-        if found.value.isEmpty, let failure = found.failure {
-            throw Problem(failure)
-        }
-        let page = found.value.flatMap(\.answer).sorted { $0.place < $1.place }.prefix(Int(limit))
+        let found: Gathered<[Listing]> = try await node.mergedPage(
+            of: Int(limit), after: after, sortedBy: { (listing: Listing) in listing.place },
+            read: { DirectoryRead(named: text, for: user, after: $0, limit: $1) })
+        let page = found.value
         let isIncomplete = try request.isIncomplete(found.failure)
         return .object {
-            $0.field("conversations", Array(page))
+            $0.field("conversations", page)
             $0.field("next_cursor", page.count == Int(limit) ? page.last?.place.base64URL : nil)
             if isIncomplete { $0.field("incomplete", true) }
         }

@@ -25,13 +25,12 @@ struct PeopleListRoute: FeaturePart {
         let caller = try request.caller(calls: node.callsOfAll)
         let limit: UInt32 = try request.query("limit", in: 1...Self.maxPage) ?? Self.defaultPage
         // Reading one more person than the page holds shows whether another page follows.
-        let read = ListPeopleRead(for: caller.user, after: try cursor(of: request), limit: limit + 1)
-        let found = await node.gather(from: PartitionSet(count: node.configuration.partitions).all) { _ in read }
-        if found.value.isEmpty, let failure = found.failure {
-            throw Problem(failure)
-        }
+        let user = caller.user
+        let found: Gathered<[ListedPerson]> = try await node.mergedPage(
+            of: Int(limit) + 1, after: cursor(of: request), sortedBy: { (person: ListedPerson) in person.place },
+            read: { ListPeopleRead(for: user, after: $0, limit: $1) })
         let isIncomplete = try request.isIncomplete(found.failure)
-        let people = found.value.flatMap(\.answer).sorted { $0.place < $1.place }
+        let people = found.value
         let page: ArraySlice<ListedPerson> = people.prefix(Int(limit))
         return .object {
             $0.field("users", page.map { $0.person.current(at: node.wall()) })
