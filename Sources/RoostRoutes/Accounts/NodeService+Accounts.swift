@@ -32,11 +32,14 @@ extension NodeService {
         return Array(page.prefix(Int(limit)))
     }
 
+    /// - Parameter likely: somebody who is probably such an admin. If they are, no other account is read.
     /// - Throws: 409 unless somebody other than `user` is an active admin and not a bot.
-    func requireAdmin(besides user: UserID) async throws {
-        guard try await admins().contains(where: { $0.user != user && !$0.profile.isBot }) else {
-            throw Problem.lastAdmin
+    func requireAdmin(besides user: UserID, likely: UserID? = nil) async throws {
+        func counts(_ account: AccountRecord) -> Bool {
+            account.isActiveAdmin && account.user != user && !account.profile.isBot
         }
+        if let likely, let account = try await ask(AccountRead(likely)), counts(account) { return }
+        guard try await admins().contains(where: counts) else { throw Problem.lastAdmin }
     }
 }
 

@@ -54,7 +54,7 @@ struct RemovalRoutes: FeaturePart {
             // While the cluster is being upgraded to a version that has removals, this read is refused. The request
             // then fails before the admin has been demoted or disabled.
             _ = try await node.ask(HoldingsRead(of: user, after: nil), of: 0)
-            try await services.depose(user, demoting: true, disabling: true)
+            try await services.depose(user, by: admin, demoting: true, disabling: true)
         }
         try await node.disableSecondAccount(of: account)
         // The links end first, or the person could sign up again at the moment of their removal.

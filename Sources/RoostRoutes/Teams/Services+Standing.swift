@@ -45,13 +45,14 @@ extension Services {
 
     /// Demotes or disables an active admin, or both. Two admins may step down at once in different partitions, so the
     /// method checks again afterwards, and undoes the change if no admin is left.
-    func depose(_ admin: UserID, demoting: Bool, disabling: Bool) async throws {
-        try await node.requireAdmin(besides: admin)
+    /// - Parameter actor: the admin who asks for this, or nil for an operator.
+    func depose(_ admin: UserID, by actor: UserID?, demoting: Bool, disabling: Bool) async throws {
+        try await node.requireAdmin(besides: admin, likely: actor)
         // Disabling comes first, because demoting ends the admin's sessions without telling their devices why.
         if disabling { try await node.changeAccount(of: admin, .disabled(true)) }
         if demoting { try await node.apply(SetRoleCommand(admin, .user)) }
         do {
-            try await node.requireAdmin(besides: admin)
+            try await node.requireAdmin(besides: admin, likely: actor)
         } catch let problem as Problem where problem == .lastAdmin {
             try await node.apply(SetRoleCommand(admin, .admin), explaining: [.conflict: .guestAsAdmin])
             try await node.changeAccount(of: admin, .disabled(false))

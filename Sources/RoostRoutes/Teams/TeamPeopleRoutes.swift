@@ -52,7 +52,7 @@ struct TeamPeopleRoutes: FeaturePart {
         defer { services.gate.forget(user) }
         if isGuest == false { try await services.makeMember(former) }
         if former.isActiveAdmin, role == .user || isDisabled == true {
-            try await services.depose(user, demoting: role == .user, disabling: isDisabled == true)
+            try await services.depose(user, by: admin, demoting: role == .user, disabling: isDisabled == true)
         } else {
             if let role { try await node.apply(SetRoleCommand(user, role), explaining: [.conflict: .guestAsAdmin]) }
             if isDisabled == true { try await node.changeAccount(of: user, .disabled(true)) }
@@ -70,14 +70,17 @@ struct TeamPeopleRoutes: FeaturePart {
     private func guests(in id: ConversationID, _ request: Request) async throws -> Response {
         var guests: [Person] = []
         var page: [UserID] = []
-        repeat {
-            let read = MembersRead(
-                of: id, for: try request.caller(calls: 1 + page.count / 100).user, after: page.last, limit: Self.maxPage
-            )
+        // The first page is small, because it is enough for a group that has many guests.
+        var limit: UInt32 = 100
+        while guests.count < Self.shownGuests {
+            let user = try request.caller(calls: 1 + page.count / 100).user
+            let read = MembersRead(of: id, for: user, after: page.last, limit: limit)
             guard let members = try await node.ask(read) else { throw Problem(.noConversation(id)) }
             page = members.map(\.user)
             guests += try await node.people(page).values.filter(\.isGuest).sorted { $0.user < $1.user }
-        } while page.count == Self.maxPage && guests.count < Self.shownGuests
+            if page.count < limit { break }
+            limit = Self.maxPage
+        }
         return .object { $0.field("users", Array(guests.prefix(Self.shownGuests))) }
     }
 }
