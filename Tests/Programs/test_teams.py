@@ -144,6 +144,20 @@ def test_a_default_group_outlasts_its_admin_and_takes_in_a_former_guest(acme):
     assert until(lambda: groups_of(guest)) == {group}
 
 
+@pytest.mark.parametrize("right", ["none", "manager", "members_add"])
+def test_a_default_group_outlasts_a_dismissal_if_another_admin_may_add_to_it(acme, right):
+    admin = acme.hire()
+    acme.set(admin, role="admin")
+    group = admin.group("all", acme.boss)
+    admin.call("PUT", "/team", {"default_groups": [group]})
+    if right == "manager":
+        admin.call("POST", f"/conversations/{group}/members", {"action": "promote", "user_ids": [acme.boss.id]})
+    admin.call("PUT", f"/conversations/{group}", {"members_add": right == "members_add"})
+    acme.set(admin, role="user")
+    lapsed = [each["id"] for each in acme.boss.call("GET", "/team").get("lapsed_default_groups", [])]
+    assert lapsed == ([group] if right == "none" else [])
+
+
 def test_a_deleted_group_comes_back_neither_by_a_link_nor_by_an_import(acme):
     group = acme.boss.group("gone")
     invite = acme.boss.call("POST", "/team/invites", {"guest": True, "conversation_ids": [group]})

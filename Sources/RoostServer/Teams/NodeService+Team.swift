@@ -39,19 +39,40 @@ extension NodeService {
     /// may add people to it. If the admin who chose the group no longer qualifies, another admin takes their place.
     package func defaultGroups(of team: Team?) async throws(Problem) -> [SponsoredGroup] {
         var working: [SponsoredGroup] = []
-        var others: [AccountRecord]?
+        var allAdmins: [AccountRecord]?
         for group in team?.defaultGroups ?? [] {
             if try await isBacked(group) {
                 working.append(group)
-            } else if try await ask(ConversationRead(group.id, for: nil))?.memberCount ?? 0 > 0 {
-                do { if others == nil { others = try await admins() } } catch { throw Problem(Rejection.unavailable) }
-                for admin in others ?? [] where working.last?.id != group.id {
-                    let inherited = SponsoredGroup(group.id, by: admin.user)
-                    if try await ask(SponsoredGroupRead(inherited)) != nil { working.append(inherited) }
-                }
+            } else if let inherited = try await newSponsor(of: group.id, allAdmins: &allAdmins) {
+                working.append(inherited)
             }
         }
         return working
+    }
+
+    /// Finds an active admin of the team who may add people to the group. The group's own owner and admins are tried
+    /// first, because finding all admins of the team reads every account.
+    /// - Parameter allAdmins: keeps the team's admins for the next group, once they have been read.
+    private func newSponsor(of id: ConversationID, allAdmins: inout [AccountRecord]?) async throws(Problem)
+        -> SponsoredGroup?
+    {
+        guard let group = try await ask(ConversationRead(id, for: nil)), group.memberCount > 0 else { return nil }
+        if await isUpgraded() {
+            let managers = try await ask(ManagersRead(of: id))
+            for manager in managers {
+                guard try await ask(AccountRead(manager))?.isActiveAdmin == true else { continue }
+                let inherited = SponsoredGroup(id, by: manager)
+                if try await ask(SponsoredGroupRead(inherited)) != nil { return inherited }
+            }
+            let rules = group.access?.rules ?? ConversationRules()
+            if managers.count < ManagersRead.limit, !rules.membersAdd, rules.visibility != .open { return nil }
+        }
+        do { if allAdmins == nil { allAdmins = try await admins() } } catch { throw Problem(Rejection.unavailable) }
+        for admin in allAdmins ?? [] {
+            let inherited = SponsoredGroup(id, by: admin.user)
+            if try await ask(SponsoredGroupRead(inherited)) != nil { return inherited }
+        }
+        return nil
     }
 
     private func isBacked(_ group: SponsoredGroup) async throws(Problem) -> Bool {

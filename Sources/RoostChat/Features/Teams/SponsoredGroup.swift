@@ -40,3 +40,24 @@ package struct SponsoredGroupRead: Sendable, Equatable, DeclaredRead, WireRecord
         return .answer(found.isOpen || mayAdd ? Listing(found) : nil)
     }
 }
+
+/// Returns the owner and the admins of a group, in the order of their ids.
+package struct ManagersRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    /// The most users who are returned.
+    package static let limit: Int = 64
+
+    package var conversation: ConversationID
+
+    package init(of conversation: ConversationID) { self.conversation = conversation }
+
+    static var tag: UInt8 { 173 }
+    static var since: UInt16 { PeerFrameCodec.roost2 }
+    var home: HomePartition { .of(conversation) }
+    var needs: StateNeeds { .conversations([conversation], for: nil) }
+    package static var fields: some WireFields<Self> { FieldList({ $0.conversation }, Self.init(of:)) }
+
+    package func answer(in replica: ReplicaView) -> ReadStep<[UserID]> {
+        guard let position = replica.state.position(of: conversation) else { return .answer([]) }
+        return .answer(Array(replica.state.conversations[position].members.managers.prefix(Self.limit)))
+    }
+}

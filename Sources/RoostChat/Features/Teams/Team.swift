@@ -4,7 +4,9 @@ internal import RoostModel
 /// Lets admins run a cluster from the chat. See docs/internals/decisions/0067-teams.md.
 enum TeamsFeature: Feature {
     static let commands: [any StoredCommand.Type] = [SetUpTeamCommand.self, ChangeTeamCommand.self]
-    static let reads: [any DeclaredRead.Type] = [TeamRead.self, SponsoredGroupRead.self, FellowMembersRead.self]
+    static let reads: [any DeclaredRead.Type] = [
+        TeamRead.self, SponsoredGroupRead.self, ManagersRead.self, FellowMembersRead.self,
+    ]
     static let rows: [any TableRow.Type] = [Team.self]
 }
 

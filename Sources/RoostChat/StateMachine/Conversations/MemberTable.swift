@@ -36,6 +36,8 @@ struct MemberTable: Sendable {
 
     /// Current members, sorted. Nothing is copied.
     var users: some Collection<UserID> { standings.lazy.map { $0.user } }
+    /// The owner and the admins.
+    var managers: [UserID] { standings.compactMap { $0.role == .member ? nil : $0.user } }
     var count: Int { standings.count }
     var everCount: Int { count + formerCount }
     var isLarge: Bool { count > StateLimits.largeConversation }
