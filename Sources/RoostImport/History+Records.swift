@@ -39,8 +39,8 @@ extension History {
 
     private static let maxPartBytes = 8 << 20
     private static let messagesPerPart = 5_000
-    /// Every part of a chat repeats its members. A part of a large group has this many messages for each member, so that
-    /// the repetitions stay a small share of the work.
+    /// Every part of a chat repeats its members. A part of a large group has this many messages for each member, so
+    /// that the repetitions stay a small share of the work.
     private static let messagesPerMember = 8
     private static let maxReacting = 1_024
     private static let types = [

@@ -15,7 +15,8 @@ struct Roster {
     /// The indexes in `members`, by the indexes in `History.people`.
     private(set) var indexes: [Int: Int] = [:]
     private var byName: [String: [Int]] = [:]
-    /// The members whom a notice may mean by an unknown name, and by an unknown name that somebody has chosen themselves.
+    /// The members whom a notice may mean by an unknown name, and by an unknown name that somebody has chosen
+    /// themselves.
     private var unknownNames: (plain: [Int], selfChosen: [Int]) = ([], [])
 
     init(of chat: Chat, in history: History, others: [History.StoredMember]) {

@@ -79,8 +79,8 @@ extension Import {
     }
 
     /// Returns those of the users whose accounts in the cluster have none of the history that the file gives to them.
-    /// Their own message proves a history. A membership counts only for somebody who has not written, because a namesake
-    /// can be added to a group.
+    /// Their own message proves a history. A membership counts only for somebody who has not written, because a
+    /// namesake can be added to a group.
     private func withoutHistory(_ users: Set<UserID>) async throws -> Set<UserID> {
         var strangers = users
         var writers: Set<UserID> = []

@@ -13,8 +13,8 @@ package struct ImportFile: Sendable {
 
     private struct Header: Decodable { var record: String }
 
-    /// Room for the largest content that `max_content` can allow, and for the other fields of its message. In Base64 and
-    /// after a nearly full batch, this fits into `AdminAPI.maxDataBody`.
+    /// Room for the largest content that `max_content` can allow, and for the other fields of its message. In Base64
+    /// and after a nearly full batch, this fits into `AdminAPI.maxDataBody`.
     private static let maxCommandBytes = 2_560 << 10
     /// A message that expired during the import would be deleted, and no older one can follow a deletion.
     private static let shortestLife: Int64 = 600_000_000

@@ -40,8 +40,8 @@ struct AdminGroupsRoute: FeaturePart {
         }
     }
 
-    /// Reads the first of the groups: at least `ReadLimits.conversations`, and then as many as fit into a quarter of the
-    /// request's time and into `maxTextBytes`.
+    /// Reads the first of the groups: at least `ReadLimits.conversations`, and then as many as fit into a quarter of
+    /// the request's time and into `maxTextBytes`.
     private func describe(_ places: [GroupPlace]) async throws -> [ConversationSnapshot?] {
         let end = node.now() + UInt64(node.configuration.timing.httpTimeoutMilliseconds) * 1_000_000 / 4
         var groups: [ConversationSnapshot?] = []

@@ -4,8 +4,8 @@ internal import RoostNode
 
 /// The admin port: health, metrics, what an operator asks when something is wrong, and the dashboard that shows it.
 package struct AdminAPI: HTTPService {
-    /// The largest body of a request that a backup, an export or an import makes. It does not depend on `max_http_body`,
-    /// because an import brings messages from a cluster with other limits.
+    /// The largest body of a request that a backup, an export or an import makes. It does not depend on
+    /// `max_http_body`, because an import brings messages from a cluster with other limits.
     private static let maxDataBody: Int = 4 << 20
 
     let router: Router

@@ -58,7 +58,8 @@ package struct HistoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
                 var query = reader.messages(
                     in: SeqRange(after: range.after, through: high - 1), limit: Int(limit) - found.count, maxBytes: room
                 )
-                // A result that is cut short has at least half of the limit, so that its caller can tell it from the end.
+                // A result that is cut short has at least half of the limit, so that its caller can tell it from the
+                // end.
                 query.minBytes = room - ReadLimits.bytes / 2
                 query.descending = descending
                 query.skip = toSkip
