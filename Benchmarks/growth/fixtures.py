@@ -393,7 +393,7 @@ class Fixtures(ExitStack):
 
     @cached_property
     def whatsapp(self) -> str:
-        return self._export("whatsapp", 500)
+        return self._export("whatsapp", 1_000)
 
     @cached_property
     def slack(self) -> str:

@@ -57,7 +57,9 @@ class Result:
 
     @property
     def worst(self) -> Growth:
-        return max(self.node, self.command, key=lambda growth: growth.ratio)
+        """A process with under a tenth of the work is not judged, because an idle node uses that much meanwhile."""
+        judged = [each for each in (self.node, self.command) if each.large_ms >= self.total_ms / 10]
+        return max(judged, key=lambda growth: growth.ratio)
 
     @property
     def max_ratio(self) -> float:
