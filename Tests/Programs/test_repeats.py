@@ -32,6 +32,7 @@ HOW_A_REPEAT_IS_HARMLESS = {
         /api/logout /api/settings /api/qr-code /api/threads/read /api/invites/{code}/join
         /api/conversations/{conversation_id}/join /api/conversations/{conversation_id}/members
         /api/team/people/{user}/removal /admin/users/{user}/password /admin/drain /admin/replication /admin/leave
+        /admin/take-over
         /admin/remove /admin/users/{user_id}/disable /admin/users/{user_id}/enable /admin/users/{user_id}/removal
         /admin/users/{user_id}/logout /admin/conversations/{conversation_id}/members /admin/data/begin
         /admin/data/read /admin/data/losses /admin/data/piece /admin/data/backed-up /admin/hooks/{name}/pause

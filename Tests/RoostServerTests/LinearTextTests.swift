@@ -1,6 +1,9 @@
+import NIOCore
+import RoostModel
 import Testing
 
 @testable import RoostImport
+@testable import RoostProtocol
 
 @Suite struct LinearTextTests {
     @Test(arguments: [
@@ -14,6 +17,13 @@ import Testing
         #expect(usual.withBoundedMarks.utf8.elementsEqual(usual.utf8))
         let marks = String(repeating: "\u{301}\u{316}", count: 150)
         #expect(marks.withBoundedMarks.unicodeScalars.split(separator: "\u{34f}").map(\.count) == [128, 128, 44])
+    }
+
+    @Test(arguments: ["\u{301}\u{316}", #"\u0301\u0316"#])
+    func everyStringOfAFrameOrBodyHasBoundedMarks(pair: String) throws {
+        let body = try JSONBody(ByteBuffer(string: #"{"name":"\#(String(repeating: pair, count: 150))"}"#))
+        let name: String = try body.required("name")
+        #expect(name.unicodeScalars.split(separator: "\u{34f}").map(\.count) == [128, 128, 44])
     }
 
     @Test(arguments: [("rich_text_quote", "> a\n> b"), ("header", "**a**\n**b**")])

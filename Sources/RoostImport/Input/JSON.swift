@@ -1,3 +1,5 @@
+internal import RoostModel
+
 /// A JSON value from an export. Numbers keep their spelling as text, because other products write the same id sometimes
 /// as a number and sometimes as a string.
 enum JSON: Equatable {

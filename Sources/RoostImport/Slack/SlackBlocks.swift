@@ -1,3 +1,5 @@
+internal import RoostModel
+
 /// Converts the layout blocks and the attachments of a Slack message to mrkdwn, the markup of Slack's `text` field.
 struct SlackBlocks {
     /// Is called with the type of each block that has nothing to show as text.

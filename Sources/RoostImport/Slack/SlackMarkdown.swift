@@ -1,3 +1,5 @@
+internal import RoostModel
+
 /// Converts mrkdwn, Slack's markup, to Markdown in linear time. Emphasis, links and tables that are already Markdown
 /// stay as they are, because senders that were written for Mattermost use them.
 struct SlackMarkdown {

@@ -29,8 +29,7 @@ public enum ClientFrame: Sendable, Equatable {
         do throws(FrameError) {
             self = try JSONObject.read(text) { json throws(FrameError) in
                 let op: String = try json.optional("op") ?? "send"
-                // Comparing a long run of combining marks with each name would block the event loop for seconds.
-                guard op.utf8.count <= 64, let operation = Self.byOp.first(where: { $0.op == op })?.operation else {
+                guard let operation = Self.byOp.first(where: { $0.op == op })?.operation else {
                     throw FrameError(code: .unknownOp, detail: "unknown op")
                 }
                 return try operation.parse(

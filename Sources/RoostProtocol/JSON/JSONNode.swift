@@ -147,7 +147,7 @@ package struct JSONNode {
 
     /// The text of a value that is known to be a string.
     package var unquoted: String {
-        guard span.escaped else { return String(decoding: inner, as: UTF8.self) }
+        guard span.escaped else { return String(decoding: inner, as: UTF8.self).withBoundedMarks }
         var units: [UInt8] = []
         units.reserveCapacity(inner.count)
         var at = inner.startIndex
@@ -179,6 +179,6 @@ package struct JSONNode {
             default: units.append(kind)
             }
         }
-        return String(decoding: units, as: UTF8.self)
+        return String(decoding: units, as: UTF8.self).withBoundedMarks
     }
 }

@@ -110,6 +110,6 @@ struct QueryItems: Sendable {
         guard let item = items.first(where: { $0.name == name }) else { return nil }
         var text: String = String(item.value)
         if text.utf8.contains(UInt8(ascii: "+")) { text.replace("+", with: " ") }
-        return PercentEncoding.decode(text) ?? text
+        return (PercentEncoding.decode(text) ?? text).withBoundedMarks
     }
 }
