@@ -1505,6 +1505,8 @@ export interface Device {
   readonly online: boolean
   readonly createdAt: number
   readonly lastSeen: number | null
+  /** The node has restarted since the device left, so `lastSeen` may be up to a day too early. */
+  readonly lastSeenIsApproximate?: true
 }
 
 /** A link, at the device that is signed in. After the code's end, waiting and approving reject with `unknown_link`. */

@@ -40,6 +40,7 @@ export async function devices({ account, http }) {
     online: device.status === 'online',
     createdAt: Date.parse(device.created_at),
     lastSeen: device.last_online ? Date.parse(device.last_online) : null,
+    ...device.approximate && { lastSeenIsApproximate: true },
   }))
 }
 

@@ -6,7 +6,7 @@ import { attempt } from '../errors.js'
 import { locale, t } from '../language.js'
 import { roost } from '../roost.js'
 import { routeOf } from '../route.js'
-import { day, lastSeen } from '../text/time.js'
+import { day, lastSeen, lastSeenAround } from '../text/time.js'
 import { mayDropUnsent } from '../unsent/question.js'
 import { nameOfDevice } from './name.js'
 
@@ -82,12 +82,18 @@ function linkedThrough(first, devices) {
   return devices.filter(({ id }) => id !== first.id && ids.has(id))
 }
 
+/** @param {Device} device */
+function presenceOf({ online, lastSeen: seen, lastSeenIsApproximate }) {
+  if (online) return t('online')
+  if (!seen) return t('never used')
+  return lastSeenIsApproximate ? lastSeenAround(seen) : lastSeen(seen, roost.now())
+}
+
 /** @param {Device} device @param {Device[]} devices @param {() => void} signOut */
 function rowOf(device, devices, signOut) {
-  const { current, online, createdAt, lastSeen: seen } = device
+  const { current, createdAt } = device
   const name = nameOfDevice(device)
-  const presence = online ? t('online') : seen ? lastSeen(seen, roost.now()) : t('never used')
-  const state = current ? t('This device') : presence
+  const state = current ? t('This device') : presenceOf(device)
   const label = actionFor(device)
   const button = element('button', { type: 'button', ariaLabel: `${label}: ${name}`, onclick: signOut }, label)
   return element('li', { className: 'person' },

@@ -61,6 +61,11 @@ export function brief(time, now) {
   return days > 0 && days < 7 ? day(time, now) : shortFormat.format(time)
 }
 
+/** For a time that is known only to within a day. @param {number} time */
+export function lastSeenAround(time) {
+  return t('last seen around {date}', { date: shortFormat.format(time) })
+}
+
 /** When somebody was there last. */
 export function lastSeen(time, now) {
   const count = Math.floor((now - time) / 60_000)
