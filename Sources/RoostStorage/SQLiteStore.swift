@@ -43,6 +43,7 @@ package final class SQLiteStore: TableStore {
     let lookups: LookupConnection
     let readers: ReaderPool
     let keys: ConversationKeys
+    let threadTails = ThreadTails()
     /// Once set, every commit fails with this error. See `knownMessage`.
     let poison = Mutex<StoreError?>(nil)
     let wall: @Sendable () -> Int64

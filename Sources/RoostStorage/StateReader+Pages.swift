@@ -76,7 +76,7 @@ extension StateReader {
 
 extension SQLiteStore {
     package func readState<T>(of partition: PartitionID, _ body: (StateReader) throws -> T) throws(StoreError) -> T {
-        try readSnapshot { try body(StateReader($0, partition, knownKeys: keys)) }
+        try readSnapshot { try body(StateReader($0, partition, knownKeys: keys, threadTails: threadTails)) }
     }
 
     package func lookUp(_ request: StateRequest, of partition: PartitionID) throws(StoreError) -> StateRows {

@@ -9,8 +9,12 @@ package struct StateReader {
     let db: Database
     let partition: PartitionID
     private let knownKeys: ConversationKeys?
+    let threadTails: ThreadTails?
 
-    init(_ db: Database, _ partition: PartitionID, knownKeys: ConversationKeys? = nil) {
+    init(
+        _ db: Database, _ partition: PartitionID, knownKeys: ConversationKeys? = nil, threadTails: ThreadTails? = nil
+    ) {
+        self.threadTails = threadTails
         self.db = db
         self.partition = partition
         self.knownKeys = knownKeys

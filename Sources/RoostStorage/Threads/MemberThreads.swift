@@ -11,13 +11,15 @@ import RoostModel
 struct MemberThreads {
     private let reader: ConversationReader
     private let replies: ReplyRows
+    private let tails: ThreadTails
     private let query: MessageQuery
     /// The member's mark that applies to all threads of the conversation.
     private let allRead: UInt64
     /// No reply up to this seq is unread in any thread.
     private let floor: UInt64
 
-    init(_ reader: ConversationReader, _ replies: ReplyRows) throws {
+    init(_ reader: ConversationReader, _ replies: ReplyRows, tails: ThreadTails) throws {
+        self.tails = tails
         self.reader = reader
         self.replies = replies
         query = reader.newest(in: reader.received)
@@ -122,11 +124,14 @@ struct MemberThreads {
     }
 
     /// Returns SQL that selects a row for each followed thread with a reply above its mark. The columns are the root,
-    /// the mark, and the number of unread asides.
+    /// the mark, the number of unread asides up to `ThreadTails.shortBacklog`, and the seq above which they lie.
     private static func selectBehind(_ condition: String) -> String {
         """
         SELECT f.root, f.read, (
-            SELECT count(*) FROM thread_replies r INDEXED BY thread_replies_by_root WHERE \(isUnreadAside(floor: "?3")))
+            SELECT count(*) FROM (
+                SELECT 1 FROM thread_replies r INDEXED BY thread_replies_by_root WHERE \(isUnreadAside(floor: "?3"))
+                LIMIT \(ThreadTails.shortBacklog))),
+        max(f.read, ?3, \(ReplyRows.sighted(by: "?2", in: "f.root")))
         FROM thread_follows f WHERE f.conversation = ?1 AND f.user = ?2 AND f.is_following AND \(condition) AND EXISTS (
             SELECT 1 FROM thread_replies INDEXED BY thread_replies_by_root
             WHERE conversation = ?1 AND root = f.root AND seq > max(f.read, ?3))
@@ -153,8 +158,12 @@ struct MemberThreads {
         var total: UInt64 = 0
         var start: UInt64 = .max
         while let row = try rows.next() {
-            let count = try row.bits(2)
-            asides[try row.bits(0)] = count
+            let thread = try row.bits(0)
+            var count = try row.bits(2)
+            if count == ThreadTails.shortBacklog {
+                count = try tails.countAsides(of: thread, after: row.bits(3), for: reader, in: replies)
+            }
+            asides[thread] = count
             total += count
             start = min(start, max(floor, try row.bits(1)))
         }

@@ -33,9 +33,8 @@ extension TableStore {
     package func thread(_ root: UInt64, for reader: ConversationReader, blocked: [UserID]) throws(StoreError)
         -> MemberThread
     {
-        try withRows(of: reader.conversation, reader.partition) {
-            try MemberThreads(reader, $0).thread(root, blocked: blocked)
-        } ?? MemberThread(conversation: reader.conversation, seq: root)
+        try withReplies(for: reader) { try $0.thread(root, blocked: blocked) }
+            ?? MemberThread(conversation: reader.conversation, seq: root)
     }
 
     package func participants(
@@ -111,8 +110,10 @@ extension TableStore {
     private func withReplies<Value>(
         for reader: ConversationReader, _ body: (MemberThreads) throws -> Value
     ) throws(StoreError) -> Value? {
-        try withRows(of: reader.conversation, reader.partition) {
-            try body(MemberThreads(reader, $0))
+        try readState(of: reader.partition) { state in
+            guard let key = try state.key(of: reader.conversation) else { return nil }
+            let replies = ReplyRows(db: state.db, partition: reader.partition, key: key)
+            return try body(MemberThreads(reader, replies, tails: state.threadTails ?? ThreadTails()))
         }
     }
 
