@@ -61,8 +61,9 @@ final class UpdateFetcher: NodeFeature {
     private func beginPostponed() {
         let due = Array(postponed.prefix(Self.maxBeginning))
         postponed.removeFirst(due.count)
-        if !postponed.isEmpty { schedule(afterMilliseconds: 1) { $0.beginPostponed() } }
         for conversation in due { beginRound(conversation) }
+        // The pause begins after the work. If the next step were already due, the loop would not look at its sockets.
+        if !postponed.isEmpty { schedule(afterMilliseconds: 1) { $0.beginPostponed() } }
     }
 
     private func beginRound(_ conversation: ConversationID) {
