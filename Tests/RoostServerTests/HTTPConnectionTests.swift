@@ -49,6 +49,16 @@ import Testing
         }
     }
 
+    @Test(arguments: [(256, 200), (257, 400)])
+    func aHeaderHasNoLongRunOfCombiningMarks(marks: Int, status: Int) async throws {
+        try await TestServer.run { server in
+            let connection = try await server.connectAdmin()
+            let value = "a" + String(repeating: "\u{301}", count: marks)
+            try await connection.send("GET /livez HTTP/1.1\r\nhost: localhost\r\nx-note: \(value)\r\n\r\n")
+            #expect(try await connection.response().status == status)
+        }
+    }
+
     @Test func headHasNoBody() async throws {
         try await TestServer.run { server in
             let connection = try await server.connectAdmin()

@@ -165,6 +165,10 @@ final class HTTPExchangeHandler: ChannelInboundHandler, RemovableChannelHandler 
             guard head.namesOneHost else {
                 return finish(with: .invalidHTTP("exactly one Host header is needed"), context)
             }
+            guard !head.hasOverlongWord else {
+                return finish(
+                    with: .invalidHTTP("a header has more than 512 bytes in a row that are not ASCII"), context)
+            }
             body = IncomingBody()
             state = .gathering(head.inOriginForm)
         case (.gathering, .body(let bytes)), (.answering, .body(let bytes)):

@@ -12,6 +12,15 @@ extension HTTPRequestHead {
         return hosts == 1 || hosts == 0 && version != .http1_1
     }
 
+    /// Whether a header has a run of more than 512 bytes that are not ASCII. It might consist of combining marks, and
+    /// comparing those takes quadratic time.
+    var hasOverlongWord: Bool {
+        let maxRun = 512
+        return headers.contains { _, value in
+            value.utf8.count > maxRun && value.utf8.split { $0 < 0x80 }.contains { $0.count > maxRun }
+        }
+    }
+
     /// The same request with only a path and a query as its target. A client may send a whole URL instead, whose host
     /// then replaces the `Host` header (RFC 9112, section 3.2.2).
     var inOriginForm: HTTPRequestHead {
