@@ -60,6 +60,7 @@ package final class DataClient: Sendable {
     private let onlyReads: Bool
     private let state = NIOLockedValueBox(
         (endpoint: 0, answered: 0, hasAnswered: false, restsUntil: ContinuousClock.now))
+    private let knownVersion: NIOLockedValueBox<UInt16> = NIOLockedValueBox(0)
     /// The results that `readAhead` has fetched and `ask` has not returned yet, by their encoded reads.
     private let resultsAhead: NIOLockedValueBox<[String: ByteBuffer]> = NIOLockedValueBox([:])
 
@@ -104,6 +105,12 @@ package final class DataClient: Sendable {
 
     /// The version of the peer protocol that all nodes speak.
     func spokenVersion() async throws -> UInt16 { max(try await ask(RingRead())?.speaks ?? 0, PeerFrameCodec.oldest) }
+
+    /// Whether all nodes speak this version of the peer protocol. A cluster never goes back, so a yes is remembered.
+    func speaks(_ version: UInt16) async throws -> Bool {
+        if knownVersion.value < version { knownVersion.set(try await spokenVersion()) }
+        return knownVersion.value >= version
+    }
 
     /// For a caller that is told to ask again. It does not wait if the client has no patience.
     func pause(_ duration: Duration) async throws { try await Task.sleep(for: min(duration, patience)) }

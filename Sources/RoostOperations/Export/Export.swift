@@ -175,7 +175,11 @@ package struct Export {
     private func readAhead(_ ids: [ConversationID], for reader: UserID?) async throws {
         try await client.readAhead(ids.map { ArchivedConversationRead($0, after: nil) })
         try await client.readAhead(ids.filter { !$0.isDerived }.map { ArchivedAccessRead(of: $0) })
-        try await client.readAhead(ids.map { ArchivedFollowsRead(of: $0, for: reader, after: nil) })
+        let follows = try await client.readAhead(ids.map { ArchivedFollowsRead(of: $0, for: reader, after: nil) })
+        let withThreads: [ConversationID] = zip(ids, follows).filter { !$1.isEmpty }.map(\.0)
+        if !withThreads.isEmpty, try await client.speaks(News.since) {
+            try await client.readAhead(withThreads.map { ArchivedSightingsRead(of: $0, for: reader, after: nil) })
+        }
         try await client.readAhead(ids.map { ScheduledRead(of: reader, in: $0) })
         let pages = try await client.readAhead(ids.map { ArchivedMessagesRead(of: $0, for: reader, after: 0) })
         try await client.readAhead(
