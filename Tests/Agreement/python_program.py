@@ -15,6 +15,7 @@ from roost_client import (
     Presence,
     Receipts,
     Reload,
+    Restored,
     Roost,
     RoostError,
     SignalsDropped,
@@ -158,6 +159,9 @@ class Program:
                 await self._load()
             case SignalsDropped():
                 await self._load()
+            case Restored():
+                # The status "online" follows, at which everything is loaded again.
+                pass
             case Message() | Change() if event.conversation_id in self._chats:
                 await self._change_messages(self._chats[event.conversation_id], event)
             case Reload(id):
@@ -220,7 +224,7 @@ class Program:
             # The user's own profile also comes unchanged, to tell of new settings and blocks.
             case UserChanged(user) if user.user_id != self._roost.user_id:
                 subject = user.user_id
-            case StatusChanged() | SignalsDropped():
+            case StatusChanged() | Restored() | SignalsDropped():
                 self._last_events.clear()
                 return
             case _:

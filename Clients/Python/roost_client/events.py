@@ -181,6 +181,11 @@ class StatusChanged:
 
 
 @dataclass(frozen=True)
+class Restored:
+    """The cluster has gone back to a backup or a snapshot, so the seqs that you keep may belong to other messages."""
+
+
+@dataclass(frozen=True)
 class SignalsDropped:
     """More than 1,024 signals were waiting, so the oldest were dropped. Load again what you derive from them."""
 
@@ -196,6 +201,7 @@ Signal: TypeAlias = (
     | Presence
     | Growing
     | StatusChanged
+    | Restored
     | SignalsDropped
 )
 """Told once, and only while connected."""

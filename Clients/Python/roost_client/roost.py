@@ -27,7 +27,7 @@ from .deliveries import Deliveries, Delivery
 from .emoji import distinct
 from .endings import Endings
 from .errors import Closed, Replaced, RoostError, SignedOut
-from .events import Change, ConversationChanged, Event, Growing, StatusChanged, UserChanged, signal_of
+from .events import Change, ConversationChanged, Event, Growing, Restored, StatusChanged, UserChanged, signal_of
 from .extras import Extras as Extras
 from .extras import with_extras
 from .files import Files
@@ -567,6 +567,7 @@ class Roost:
                 self._deliveries.forget()
                 self._marks.seen.clear()
                 self._news.restored()
+                self._deliveries.add_signal(Restored())
             case "welcome":
                 self._keep_bookmark()
                 self._store.set("cluster", frame.get("cluster_id", ""))

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from roost_client import connect
+from roost_client import Restored, connect
 
 from .cluster import BINARY, LocalCluster, local_nodes, write_cluster_json
 from .test_cluster import PASSWORD, run
@@ -39,6 +39,10 @@ def test_a_program_with_a_store_gets_what_is_sent_afterwards(tmp_path: Path) -> 
                     if message.id == closing.id:
                         break
                     heard.append(message.text)
+            if "new" in texts:
+                async with aclosing(bob.events()) as events:
+                    while await anext(events) != Restored():
+                        pass
 
     with LocalCluster(tmp_path) as cluster:
 
