@@ -118,6 +118,7 @@ def test_a_restored_cluster_is_a_rehearsal_until_it_takes_over(tmp_path, count):
                 assert outcome(stranger.attempt("POST", f"/invites/{links[0]['code']}/join", {})) == "rehearsal"
                 status, said = fail(copy, "backup", "--to", backups)
                 assert status == 73 and "roost take-over" in said
+                assert "roost take-over" in copy.run("status")
                 findings = succeed("GET", copy.admin + "/health")["findings"]
                 assert "roost take-over" in [each.get("command") for each in findings]
 

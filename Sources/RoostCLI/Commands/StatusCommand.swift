@@ -81,6 +81,9 @@ enum StatusTable {
         lines.append("")
         lines.append(summary(partitions, cluster))
         lines += (cluster["problems"]?.arrayValue ?? []).map { "PROBLEM: \(text($0))" }
+        if cluster["rehearsal"] == .bool(true) {
+            lines.append("REHEARSAL: this cluster was restored. If it replaces the old one, run: roost take-over")
+        }
         let awaited = (cluster["awaited_nodes"]?.arrayValue ?? []).compactMap(\.stringValue)
         if !awaited.isEmpty { lines.append(RingProgress.waiting(for: awaited)) }
         if let storage = cluster["storage"] { lines.append("\(asked)'s database: \(summary(storage: storage))") }

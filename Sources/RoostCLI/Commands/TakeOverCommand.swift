@@ -23,7 +23,7 @@ struct TakeOverCommand: AsyncParsableCommand {
         var path: String
     }
 
-    @Option(help: "The id of a listed key, webhook or link that must not work again. It may be repeated.")
+    @Option(help: "The id of a listed key, webhook or link to revoke at once, before the question. It may be repeated.")
     var revoke: [String] = []
     @Flag(help: "Take over without asking.")
     var yes: Bool = false
@@ -73,9 +73,9 @@ struct TakeOverCommand: AsyncParsableCommand {
     /// Revokes the credentials that `--revoke` names, and returns the others.
     private func revokeChosen(among all: [Credential], _ client: AdminClient) async throws -> [Credential] {
         let chosen = Set(revoke)
-        try require(
-            chosen.isSubset(of: all.map(\.id)),
-            "--revoke names an id that `roost take-over` does not list, so nothing was changed")
+        if let unknown = chosen.subtracting(all.map(\.id)).min() {
+            throw Failure("--revoke \(unknown): give an ID that `roost take-over` lists; nothing was changed", .usage)
+        }
         for credential in all where chosen.contains(credential.id) {
             _ = try await client.delete(credential.path)
             Console.note("revoked the \(credential.kind) \(credential.id)")
@@ -96,7 +96,9 @@ struct TakeOverCommand: AsyncParsableCommand {
         guard !yes else { return }
         Console.note("The old cluster must be stopped for good: this one will send pushes and delete files.")
         try require(Console.isInteractive, "the cluster is still a rehearsal: confirm at a terminal, or add --yes")
-        guard try Console.ask("Take over? Type yes") == "yes" else { throw Failure("the cluster is still a rehearsal") }
+        guard ["y", "yes"].contains(try Console.ask("Take over? [y/N]").lowercased()) else {
+            throw Failure("the cluster is still a rehearsal")
+        }
     }
 }
 
