@@ -133,7 +133,12 @@ describe('an access that ends', { skip, timeout: 600_000 }, () => {
   test('somebody who was removed from a group is told why an older link does not let them back', async () => {
     const chat = await cem.createGroup({ name: 'Board', people: [bob.me.id] })
     const { code } = await chat.invites.create()
+    // A page that has not heard of the removal yet would open the chat instead of the invitation.
+    const knows = isMember => page.until(async (id, isMember) =>
+      Boolean((await import('/roost.js')).roost.conversations().get(id)?.role) === isMember, chat.id, isMember)
+    await knows(true)
     await chat.removePerson(bob.me.id)
+    await knows(false)
     await page.visit(`${scene.cluster.urls[0]}/#invite=${code}`)
     await page.click('dialog .primary')
     await page.see('dialog .error', 'You were removed from this group after this link was made.')
