@@ -78,6 +78,8 @@ describe('a company moves to a real identity provider', { skip: noScene || noPro
     const { id } = ann.me
     await page.click('[data-show=settings]')
     await page.click('dialog > button', 'Sign out')
+    // The draft of the test before is still here.
+    await page.click('.ask button', 'Sign out anyway')
     await reach('.providers button')
     await ann.deleteAccount('correct horse battery')
     await signIn({ withPassword: true })
