@@ -79,7 +79,9 @@ class Runner:
             return time.monotonic()
         began = time.monotonic()
         command = [word.replace(REPORT, str(report)) for word in job.command]
-        problem = self._execute([*LOW_PRIORITY, *command] if job.computes else command, log)
+        # A job that gives way may get almost no CPU time until a whole round of the others has ended.
+        limit_seconds = TIME_LIMIT_SECONDS * (2 if job.computes else 1)
+        problem = self._execute([*LOW_PRIORITY, *command] if job.computes else command, log, limit_seconds)
         seconds = time.monotonic() - began
         output = log.read_text(errors="replace")
 
@@ -97,7 +99,7 @@ class Runner:
                 print(output if has_failed else "", end="", flush=True)
         return time.monotonic()
 
-    def _execute(self, command: list[str], log: Path) -> str | None:
+    def _execute(self, command: list[str], log: Path, limit_seconds: int) -> str | None:
         """Returns what went wrong, if anything did."""
         with log.open("wb") as output, self._lock:
             if self._is_stopping:
@@ -105,9 +107,9 @@ class Runner:
             process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=output, stderr=output, process_group=0)
             self._running.add(process.pid)
         try:
-            status = process.wait(TIME_LIMIT_SECONDS)
+            status = process.wait(limit_seconds)
         except subprocess.TimeoutExpired:
-            return f"it did not end within {TIME_LIMIT_SECONDS // 60} minutes"
+            return f"it did not end within {limit_seconds // 60} minutes"
         finally:
             with self._lock:
                 self._running.remove(process.pid)
