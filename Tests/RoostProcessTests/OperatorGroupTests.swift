@@ -35,9 +35,10 @@ extension ProcessSuite {
 extension ProcessCluster {
     /// Signs up, and returns the user's first list.
     fileprivate func groups(ofNew name: String, invite: String) async throws -> [JSON] {
-        let body: String = #"{"username":"\#(name)","password":"long enough","invite":"\#(invite)"}"#
+        let credentials: String = #""username":"\#(name)","password":"long enough""#
+        let body: String = #"{\#(credentials),"invite":"\#(invite)"}"#
         #expect(try await api(0, "POST", "register", body: body).status == 200)
-        let token: String? = try await api(0, "POST", "login", body: body).json["access_token"].string
+        let token: String? = try await api(0, "POST", "login", body: "{\(credentials)}").json["access_token"].string
         return try await api(0, "GET", "conversations", token: token).json["conversations"].array
     }
 }
