@@ -55,7 +55,7 @@ class Fixtures(ExitStack):
         self.five_hundred = self.people[: 50 * scene.scale]
         self.guest_ids = [scene.ids[name] for name in scene.guests]
         self.offline = self.people[ONLINE:]
-        self.mentions = " ".join(f"@{name} <@{name}>" for name in scene.people[: 5 * scene.scale] * 5)
+        self.mentions = " ".join(f"@{name} <@{name}>" for name in scene.people[: 4 * scene.scale] * 5)
         self.page_paragraphs = 4_500 * scene.scale
         self.webhook = "sink"
 
