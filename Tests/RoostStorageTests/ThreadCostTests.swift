@@ -46,10 +46,9 @@ import Testing
         let scans = Mutex(0)
         try group.replica.store.readSnapshot { db in
             db.trace { event in
-                guard case .statement(let statement) = event, statement.sql.hasPrefix("SELECT seq, sender FROM") else {
-                    return
+                if case .statement(let statement) = event, statement.sql.hasPrefix("SELECT seq, sender FROM") {
+                    scans.withLock { $0 += 1 }
                 }
-                scans.withLock { $0 += 1 }
             }
         }
         let requests = Array(repeating: UpdateRequest(user: user(2), needsConversation: true), count: 30)
