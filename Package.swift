@@ -80,6 +80,7 @@ let package = Package(
         .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
         .package(url: "https://github.com/apple/swift-crypto", from: "4.5.2"),
         .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
+        .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.2"),
         .package(url: "https://github.com/groue/GRDB.swift", from: "7.10.0"),
         .package(url: "https://github.com/vapor/jwt-kit", from: "5.7.1"),
         .package(url: "https://github.com/HdrHistogram/hdrhistogram-swift", from: "0.2.0"),
@@ -199,6 +200,7 @@ let package = Package(
                 "RoostImport", "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostNode", "RoostHTTP",
                 "RoostServer", "RoostFiles", "RoostPush", "RoostVoiceCalls", "RoostRoutes", "RoostOperations",
                 "RoostClient", nioCore, nioPosix, logging, arguments,
+                .product(name: "Subprocess", package: "swift-subprocess"),
             ], swiftSettings: unoptimised),
         .executableTarget(name: "RoostMain", dependencies: ["RoostCLI", "CAllocator"], swiftSettings: unoptimised),
         .executableTarget(
