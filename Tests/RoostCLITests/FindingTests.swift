@@ -46,11 +46,12 @@ import Testing
         #expect(life.map(\.severity) == [.failure, .ok, .warning, .failure])
     }
 
-    /// The overview of a single node as version 1.0 gives it, and what a later one adds.
+    /// The overview of a single node with the given judgement of its health.
     private func doctor(replication: Int = 1, adding health: String = "") throws -> [Finding] {
         let overview = """
             {"node_id":"a","at":1,\(health)"nodes":[{"node_id":"a","answered":true,"cluster":{
-             "cluster":"c","version":"\(Release.version)","status":"serving","problems":[],"unfilled_replicas":0,
+             "cluster":"c","version":"\(Release.version)","peer_version":7,"status":"serving","problems":[],
+             "unfilled_replicas":0,
              "unfilled_replicas_everywhere":0,"leaderless_partitions":[],"unsettled_partitions":0,"awaited_nodes":[],
              "certificates":[],"storage":{"full":false,"damaged_rows":0,"waiting_rows":0},
              "members":[{"id":"a","status":"alive","host":"h"}],
@@ -71,13 +72,11 @@ import Testing
         #expect(ill.prefix(2).map(\.lines) == ["FAIL  a is ill\n      Cure it.\n      $ cure", "note  Few."])
     }
 
-    @Test func doctorComparesItsOwnFileAndJudgesForAnOlderNode() throws {
-        let found = try doctor(replication: 3).filter { $0.remedy != nil }
-        #expect(
-            found.map(\.text) == [
-                "cluster.json asks for 3 copies, but the cluster keeps 1", "An upgrade is not finished",
-            ])
-        #expect(found.map(\.severity) == [.failure, .warning])
+    @Test func doctorComparesItsOwnFile() throws {
+        let found = try doctor(replication: 3, adding: #""health":{"findings":[],"copies":"All there."},"#)
+            .filter { $0.remedy != nil }
+        #expect(found.map(\.text) == ["cluster.json asks for 3 copies, but the cluster keeps 1"])
+        #expect(found.map(\.severity) == [.failure])
     }
 
     @Test func anAnswerThatIsNoOverviewFails() {

@@ -174,12 +174,6 @@ import Testing
         #expect(complaint { try ConfigFile.load(path: latin) }.hasSuffix("save the file as UTF-8"))
     }
 
-    @Test func aKeyWithoutEffectIsAccepted() throws {
-        let config = try parse(#", "limits": {"messages_per_second_device": 50}"#)
-        #expect(config.limits == .init())
-        #expect(config.warnings.map { $0.hasPrefix("limits.messages_per_second_device has no effect") } == [true])
-    }
-
     // MARK: Addresses
 
     @Test(arguments: [

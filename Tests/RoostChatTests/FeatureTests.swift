@@ -20,8 +20,8 @@ import Testing
     /// `since` is the oldest version unless a type says otherwise, and a released node stops at an entry that it cannot read.
     @Test func nothingNewClaimsAReleasedVersion() {
         let revised = Features.commands.flatMap { ($0 as? any RevisedCommand.Type)?.revisions.map(\.version) ?? [] }
-        #expect((Features.commands.map { $0.since } + revised).count { $0 <= 5 } == 85)
-        #expect(Features.all.flatMap { $0.reads }.count { $0.since <= 5 } == 116)
+        #expect((Features.commands.map { $0.since } + revised).count { $0 <= 6 } == 97)
+        #expect(Features.all.flatMap { $0.reads }.count { $0.since <= 6 } == 123)
     }
 
     @Test func commandsOfTwoKindsDiffer() {

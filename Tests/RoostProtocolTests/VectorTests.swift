@@ -68,6 +68,7 @@ struct VectorTests {
             try StampedCommand(decoding: &$0)
         }
         try check("results.txt", { $0.sample() }, { $0.encode(into: &$1) }) { try CommandResult(decoding: &$0) }
+        try check("log-page.txt", { $0.sample() }, { $0.encode(into: &$1) }, depth: 1) { try LogPage(decoding: &$0) }
         try check("founding-record.txt", { $0.sample() }, { $0.encode(into: &$1) }) {
             try FoundingRecord(decoding: &$0)
         }

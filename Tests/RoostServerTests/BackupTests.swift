@@ -155,20 +155,20 @@ import Testing
         for number in 1...2 { #expect(try await cluster.backUp().number == number) }
     }
 
-    @Test("A cluster with a node before 1.4 is refused")
+    @Test("A cluster with a node before 1.5 is refused")
     func duringAnUpgrade() async throws {
-        let error = await #expect(throws: NodeRunError.self) { try await ScriptedCluster(speaks: 4).backUp() }
+        let error = await #expect(throws: NodeRunError.self) { try await ScriptedCluster(speaks: 5).backUp() }
         #expect(error?.message.contains("finish the upgrade") == true)
     }
 
-    @Test("An export blames the upgrade only if that is unfinished", arguments: [UInt16(4), 5])
+    @Test("An export blames the upgrade only if that is unfinished", arguments: [UInt16(5), 6])
     func exportDuringAnUpgrade(speaks: UInt16) async throws {
         let client = try ScriptedCluster(speaks: speaks).client { read in
-            if speaks == 5, read is RingRead { throw DataClient.Refusal(status: 503, detail: "no leader") }
+            if speaks == 6, read is RingRead { throw DataClient.Refusal(status: 503, detail: "no leader") }
         }
         var export = Export(from: client) { _ in }
         let error = await #expect(throws: NodeRunError.self) { try await export.write(.cluster) }
-        #expect(error?.message.contains(speaks == 4 ? "finish the upgrade" : "not available") == true)
+        #expect(error?.message.contains(speaks == 5 ? "finish the upgrade" : "not available") == true)
     }
 
     // MARK: Trouble

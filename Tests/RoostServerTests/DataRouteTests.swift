@@ -14,12 +14,6 @@ import Testing
         return try await server.connectAdmin().call("POST", "/admin/data/" + route, body: body).status
     }
 
-    @Test func theLogIsNotGivenOut() async throws {
-        try await TestServer.run { server throws in
-            #expect(try await post("read?partition=0", LogRead(after: 0).request, to: server) == 400)
-        }
-    }
-
     @Test func manyReadsAreRefusedLikeSingleOnes() async throws {
         try await TestServer.run { server throws in
             let account = AccountRead(.everybody).request
@@ -28,7 +22,6 @@ import Testing
                 return try await server.connectAdmin().call("POST", "/admin/data/read", body: body).status
             }
             #expect(try await status([account, account]) == 200)
-            #expect(try await status([account, LogRead(after: 0).request]) == 400)
             #expect(try await status([account, PeopleRead([.everybody]).request]) == 400)
             #expect(try await status(Array(repeating: account, count: DataRoutes.maxReads + 1)) == 400)
         }

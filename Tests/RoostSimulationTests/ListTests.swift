@@ -85,8 +85,8 @@ private final class Chats {
 
     func change(accountOf user: UserID, _ change: AccountChange) throws {
         try apply(ChangeAccountCommand(user, change))
-        let cause = try #require(TouchConversationsCommand.Cause(change))
-        try world.ask { await $0.touchConversations(of: user, cause: cause) }
+        try #require(change.touchesConversations)
+        try world.ask { await $0.touchConversations(of: user) }
     }
 
     /// Ada's whole list.

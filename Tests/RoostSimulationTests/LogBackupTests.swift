@@ -2,22 +2,26 @@ import NIOCore
 import RoostChat
 import RoostCore
 import RoostModel
-import RoostNode
 import RoostProtocol
 import RoostSimulation
 import RoostStorage
 import RoostTesting
 import Testing
 
+@testable import RoostNode
+
 /// The two ends of a backup in format 1: a log that is not compacted, and its replay.
 @Suite(.simulated) struct LogBackupTests {
     private func catchUp(_ pages: inout [[RaftEntry]], _ world: World) throws {
         for _ in 0..<50 {
-            let read = LogRead(after: pages.joined().last?.index ?? 0)
-            let node = try #require(world.pick(world.cluster.nodeIDs.compactMap { world.cluster.running[$0]?.node }))
-            guard case .success(let page)? = world.cluster.await({ await node.read(read, of: 0) }) else { continue }
-            pages.append(page.entries)
-            if page.isLast { return }
+            world.run(100)
+            guard (try? world.read(RingRead()).get()) != nil, let leader = world.cluster.leader(of: 0) else { continue }
+            let applied = world.cluster.onNode(leader) { $0.replicas[0]?.onCore { $0.state.appliedIndex } ?? 0 } ?? 0
+            let after = pages.joined().last?.index ?? 0
+            let disk = try #require(world.cluster.disk(of: leader))
+            let entries = try disk.entries(partition: 0, from: after + 1, through: applied, maxBytes: .max)
+            pages.append(entries.map(\.portable))
+            if entries.last?.index ?? after >= applied { return }
         }
         Issue.record("seed \(world.seed): the log cannot be read")
     }
@@ -77,5 +81,17 @@ import Testing
         let sends = try commands(in: restored).compactMap(\.sending)
         #expect(try sends == commands(in: original).compactMap(\.sending), "seed \(seed)")
         #expect(sends != pages.joined().compactMap { $0.stamped?.command.sending }, "seed \(seed): none was stripped")
+    }
+}
+
+extension RaftEntry {
+    /// The entry as a backup of format 1 has it: empty if it concerns the nodes or the signing keys.
+    fileprivate var portable: RaftEntry {
+        switch (kind, stamped?.command) {
+        case (.configuration, _), (_, .other(is Ring)), (_, .other(is RingChange)), (_, .other(is SigningKey)),
+            (_, .other(is ActivateSigningKeyCommand)), (_, .other(is RemoveSigningKeyCommand)):
+            RaftEntry(index: index, term: term, kind: .noop, payload: ByteBuffer())
+        default: self
+        }
     }
 }

@@ -68,7 +68,7 @@ import Testing
         // The second changes nothing.
         for _ in 0..<2 {
             _ = world.propose(Command(ChangeAccountCommand(devices[0].user, .profile(.init(name: "Ада")))))
-            try world.ask { [user = devices[0].user] in await $0.touchConversations(of: user, cause: .profile) }
+            try world.ask { [user = devices[0].user] in await $0.touchConversations(of: user) }
         }
         world.run(1_000)
         let names = devices.map { device in

@@ -56,12 +56,12 @@ import Testing
         let ada = try world.user("ada")
         let newest = PeerFrameCodec.versions.upperBound
         let rename = Command(ChangeAccountCommand(ada, .profile(ProfileChange(name: "Ада"))))
-        let raise = Command(ChangeAccountCommand(ada, .raiseRevision(9)))
+        let publish = Command(ChangeSecurityCommand(ada, .isPublic(true)))
         for number in 1...2 { try install(newest, on: world.node(number), in: world) }
-        #expect(world.propose(rename) == .done && world.propose(raise) == .rejected(.unavailable), "seed \(seed)")
+        #expect(world.propose(rename) == .done && world.propose(publish) == .rejected(.unavailable), "seed \(seed)")
         try install(newest, on: world.node(3), in: world)
         #expect(world.run(10_000) { spoken(world) == [newest, newest, newest] }, "seed \(seed)")
-        #expect(world.propose(raise) == .done, "seed \(seed)")
+        #expect(world.propose(publish) == .done, "seed \(seed)")
         world.expectWhole()
     }
 

@@ -135,10 +135,6 @@ private struct SearchUsers: AsyncParsableCommand {
         let query = text.addingPercentEncoding(withAllowedCharacters: .alphanumerics) ?? ""
         let answer = try await options.with { try await $0.get("/admin/users?q=\(query)") }
         let users = answer.arrayValue ?? []
-        // Release 1.0 ignores the query, and lists everybody.
-        guard users.allSatisfy({ $0["deleted"] != nil }) else {
-            throw Failure("this node cannot search: upgrade it, or use `roost users list`")
-        }
         let lines = accountTable(users, header: accountHeader + ["NAME"]) {
             accountRow($0) + [$0["name"]?.stringValue ?? "-"]
         }

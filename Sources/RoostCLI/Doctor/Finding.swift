@@ -136,12 +136,11 @@ extension Finding {
     static func cluster(_ overview: JSONValue, file: ClusterConfig) -> [Finding] {
         func data(_ value: JSONValue) -> Data { Data(Console.json(value).utf8) }
         let nodes = overview["nodes"]?.arrayValue ?? []
-        guard let picture = ClusterPicture(overview: overview) else {
+        guard let picture = ClusterPicture(overview: overview),
+            var health = overview["health"].flatMap({ try? JSONDecoder().decode(Health.self, from: data($0)) })
+        else {
             return [Finding("the node's answer cannot be read").fail("Check admin_port and the node's version.")]
         }
-        // A node of version 1.0 only reports.
-        let judged = overview["health"].flatMap { try? JSONDecoder().decode(Health.self, from: data($0)) }
-        var health = judged ?? Health(picture)
         health.add(picture.differences(to: file))
         health.silence(file.silencedWarnings)
 

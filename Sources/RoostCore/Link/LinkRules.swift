@@ -148,7 +148,7 @@ package struct LinkRules: Sendable, Equatable {
 
 extension HandshakeRefusal {
     fileprivate static let tooOld =
-        "is older than Roost 1.4: stop all nodes, install the new version on each, and start them again. "
+        "is older than Roost 1.5: stop all nodes, install the new version on each, and start them again. "
         + "Without downtime, upgrade one release at a time"
 
     /// The reason as an operator needs it. If the older node is the one that refuses, it only names its versions.

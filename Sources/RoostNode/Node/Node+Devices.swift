@@ -65,16 +65,6 @@ extension Node {
         }
     }
 
-    /// Tells every node that a person's profile has changed. Leaders then tell the devices of the person's contacts,
-    /// and each node updates the sessions that watch the person's presence.
-    ///
-    /// This is needed only while the cluster speaks a peer protocol older than `News.since`. From that version on,
-    /// profile changes travel as `News`, which is repeated after a loss.
-    func spread(_ person: Person) {
-        guard links.spoken < News.since else { return }
-        for node in links.nodes { links.send(signal: .profiles([person]), to: node) }
-    }
-
     /// Reads messages that a device has not received yet. It uses the local replica if that has the conversation up to
     /// the seq `head`, and otherwise the leader, because a lagging replica would show outdated messages. `completion`
     /// gets nil if neither can be read right now.

@@ -162,12 +162,6 @@ extension Node {
             }
         case .news(let list): tellSessions(list)
         case .newsBatches(let batches): for batch in batches { receive(batch, from: node) }
-        case .profiles(let people):
-            watchers.readQuiet(of: people.map(\.user))
-            for person in people {
-                let home = context.partition(of: person.user)
-                for partition in replicas.all { partition.onCore { $0.tellProfile(person, isHome: $0.id == home) } }
-            }
         case .trace(let message): tracer.received(message)
         case .swim(let message): gossip.tell(.received(message, from: node))
         case .presence(let message): gossip.received(message, from: node)

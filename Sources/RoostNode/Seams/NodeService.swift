@@ -47,7 +47,7 @@ package protocol NodeService: Sendable {
     func rotateSigningKey() async -> Result<SigningKey, Rejection>
     /// Makes the user's conversations count as changed in everybody's lists, after a change of their account. It waits
     /// only briefly for a partition that is down, which is told later.
-    func touchConversations(of user: UserID, cause: TouchConversationsCommand.Cause) async
+    func touchConversations(of user: UserID) async
     /// The public profiles that this node's own replicas have, as far as those are proven recent enough for the list.
     func localPeople(_ users: [UserID], for list: ConversationList) async -> [UserID: Person]
     /// Keeps what leaders have answered about the members of a list, for `localPeople`.
@@ -143,19 +143,11 @@ package struct SessionRequest: Sendable {
     package var speaksRoostV1: Bool
     /// The client acknowledges by `ack`; otherwise pongs acknowledge.
     package var clientAcks: Bool
-    /// The client wants to be told what others are doing, such as typing.
-    package var signals: Bool
-    /// The client wants edits, deletions and other changes.
-    package var changes: Bool
-    /// It is sent the pieces of streamed answers.
-    package var streams: Bool
-    /// The further features that it has named, up to 16, such as those of message extensions.
-    package var features: [String] = []
+    package var features: SessionFeatures
     /// The most events that are replayed when it opens.
     package var backlog: UInt64?
     /// The newest message that the device has, if it wants to be told when the cluster lacks that.
     package var seen: SeenMessage?
-    package var asksForLean: Bool { features.contains("lean") && features.contains("state") }
     /// The token's expiry, UNIX seconds.
     package var tokenExpires: Double
     /// When it was issued, UNIX seconds, where that is known.
@@ -168,9 +160,8 @@ package struct SessionRequest: Sendable {
     /// Nil if the session gets no `conversation` frames.
     package var describe: ConversationDescriber?
     package init(
-        user: UserID, device: DeviceID, start: Start, speaksRoostV1: Bool, clientAcks: Bool, signals: Bool = false,
-        changes: Bool = false, streams: Bool = false, tokenExpires: Double, tokenIssued: Double? = nil,
-        token: TokenStamp? = nil,
+        user: UserID, device: DeviceID, start: Start, speaksRoostV1: Bool, clientAcks: Bool,
+        features: SessionFeatures = [], tokenExpires: Double, tokenIssued: Double? = nil, token: TokenStamp? = nil,
         checkToken: TokenCheck? = nil, describe: ConversationDescriber? = nil
     ) {
         self.user = user
@@ -178,9 +169,7 @@ package struct SessionRequest: Sendable {
         self.start = start
         self.speaksRoostV1 = speaksRoostV1
         self.clientAcks = clientAcks
-        self.signals = signals
-        self.changes = changes
-        self.streams = streams
+        self.features = features
         self.tokenExpires = tokenExpires
         self.tokenIssued = tokenIssued
         self.token = token

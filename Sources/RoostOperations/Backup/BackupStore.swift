@@ -8,9 +8,6 @@ package import RoostServer
 package struct BackupStore: Sendable {
     /// The size at which an object is ended.
     static let objectBytes = 1 << 20
-    /// Version 1.0 reads only the first line of `latest`. That names this object, so that it asks for a newer roost.
-    private static let notice = Data(#"{"format":\#(BackupManifest.oldestFormat)}"#.utf8)
-    static let noticeName = ObjectName(of: notice, in: nil)
 
     let medium: BackupMedium
     var location: String { medium.location }
@@ -94,8 +91,9 @@ package struct BackupStore: Sendable {
 
     func name(in key: String) async throws -> ObjectName? {
         guard let data = try await medium.read(key) else { return nil }
+        // Releases 1.1 to 1.5 wrote another line before the name.
         let lines = String(decoding: data.prefix(256), as: UTF8.self).split(whereSeparator: \.isNewline)
-        guard let name = lines.prefix(2).last.flatMap({ ObjectName(String($0)) }), name != Self.noticeName else {
+        guard let name = lines.prefix(2).last.flatMap({ ObjectName(String($0)) }) else {
             throw medium.damage(key, "names no manifest")
         }
         return name
@@ -110,7 +108,6 @@ package struct BackupStore: Sendable {
     func commit(_ manifest: BackupManifest, after previous: ObjectName?) async throws {
         try await requireNewest(previous)
         let name = try await add(manifest.json, in: manifest.number)
-        try await medium.write(Self.notice, to: Self.noticeName.key)
         // Before `latest` is read, so that a run which writes that meanwhile finds the claim when it comes to prune.
         try await medium.write(Data(), to: "claims/\(name)")
         let isDone = try await medium.exclusively {
@@ -134,8 +131,7 @@ package struct BackupStore: Sendable {
     }
 
     private func point(_ key: String, to name: ObjectName) async throws {
-        let lines = name.backup == nil ? "\(name)\n" : "\(Self.noticeName)\n\(name)\n"
-        try await medium.write(Data(lines.utf8), to: key)
+        try await medium.write(Data("\(name)\n".utf8), to: key)
     }
 
     // MARK: Objects

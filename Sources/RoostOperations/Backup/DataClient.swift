@@ -46,7 +46,7 @@ package final class DataClient: Sendable {
 
     static let notUpgraded = NodeRunError(
         .unavailable,
-        "the cluster has nodes that are older than Roost 1.4: finish the upgrade, or run this command with their version"
+        "the cluster has nodes that are older than Roost 1.5: finish the upgrade, or run this command with their version"
     )
 
     /// Longer than an election takes.
@@ -60,7 +60,6 @@ package final class DataClient: Sendable {
     private let onlyReads: Bool
     private let state = NIOLockedValueBox(
         (endpoint: 0, answered: 0, hasAnswered: false, restsUntil: ContinuousClock.now))
-    private let knownVersion: NIOLockedValueBox<UInt16> = NIOLockedValueBox(0)
     /// The results that `readAhead` has fetched and `ask` has not returned yet, by their encoded reads.
     private let resultsAhead: NIOLockedValueBox<[String: ByteBuffer]> = NIOLockedValueBox([:])
 
@@ -89,28 +88,18 @@ package final class DataClient: Sendable {
     /// Refuses a cluster that still serves with nodes to which this build does not talk.
     func requireUpgraded() async throws {
         let oldest = PeerFrameCodec.oldest
-        do {
-            // Nodes that have just started may not have announced their version yet.
-            for attempt in 0..<20 {
-                if attempt > 0 { try await pause(.milliseconds(250)) }
-                let versions = try await ask(RingRead())?.present.map(\.speaks) ?? []
-                // Nodes of this build do not wait for a member that is too old for them, which may be dead.
-                if versions.min() ?? 0 >= oldest || versions.max() ?? 0 > oldest { return }
-            }
-        } catch let refusal as Refusal where refusal.status == 400 {
-            // A node of 1.0 refuses the read.
+        // Nodes that have just started may not have announced their version yet.
+        for attempt in 0..<20 {
+            if attempt > 0 { try await pause(.milliseconds(250)) }
+            let versions = try await ask(RingRead())?.present.map(\.speaks) ?? []
+            // Nodes of this build do not wait for a member that is too old for them, which may be dead.
+            if versions.min() ?? 0 >= oldest || versions.max() ?? 0 > oldest { return }
         }
         throw Self.notUpgraded
     }
 
     /// The version of the peer protocol that all nodes speak.
     func spokenVersion() async throws -> UInt16 { max(try await ask(RingRead())?.speaks ?? 0, PeerFrameCodec.oldest) }
-
-    /// Whether all nodes speak this version of the peer protocol. A cluster never goes back, so a yes is remembered.
-    func speaks(_ version: UInt16) async throws -> Bool {
-        if knownVersion.value < version { knownVersion.set(try await spokenVersion()) }
-        return knownVersion.value >= version
-    }
 
     /// For a caller that is told to ask again. It does not wait if the client has no patience.
     func pause(_ duration: Duration) async throws { try await Task.sleep(for: min(duration, patience)) }

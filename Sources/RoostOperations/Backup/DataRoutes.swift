@@ -67,9 +67,6 @@ struct DataRoutes: FeaturePart {
         let number = try request.query("partition", in: 0...UInt16(node.configuration.partitions - 1))
         let read: ReadRequest = try Self.decoded(request)
         guard read.isExport else { throw Problem.invalid("request is not part of a backup or an export") }
-        if read.read is LogRead {
-            throw Problem.invalid("roost 1.0 cannot read the logs of an upgraded cluster: use the version of its nodes")
-        }
         let partition = number.map { PartitionID($0) }
         guard read.read is OpenSnapshotRead || read.read is CloseSnapshotRead else {
             return .bytes(try await node.read(read, of: partition).mapError(Problem.init).get())

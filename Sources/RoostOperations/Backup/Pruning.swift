@@ -103,7 +103,7 @@ package struct Pruning {
         guard path.count == 3, !needed.contains(key.hashValue), path[2].count == 64 || key.hasSuffix(".tmp"),
             let digest = ObjectName(String(path[2].prefix(64)))?.digest
         else { return false }
-        if path[0] == "objects" { return path[1] == digest.prefix(2) && digest != BackupStore.noticeName.digest }
+        if path[0] == "objects" { return path[1] == digest.prefix(2) }
         return ObjectName.number(path[1]).map { $0 <= newest.number } ?? false
     }
 }

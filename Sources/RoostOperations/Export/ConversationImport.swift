@@ -317,13 +317,14 @@ struct ConversationImport {
 
     private func noteLimits(of cluster: Import.Cluster) {
         let members = plan.members.count { $0.member.isCurrent }
-        if let limit = cluster.maxMembers, members > limit {
+        let limit = cluster.maxMembers
+        if members > limit {
             job.note(
                 .limits, line: plan.line,
                 "\(plan.subject) has \(members) members, more than max_members (\(limit)): nobody can be added")
         }
-        guard let seconds = cluster.retentionSeconds, seconds > 0 else { return }
-        let cutoff = Date().microseconds - seconds * 1_000_000
+        guard cluster.retentionSeconds > 0 else { return }
+        let cutoff = Date().microseconds - cluster.retentionSeconds * 1_000_000
         let old = plan.events.count { !$0.isEdit && $0.time < cutoff }
         guard old > 0 else { return }
         job.note(

@@ -177,9 +177,7 @@ package struct Export {
         try await client.readAhead(ids.filter { !$0.isDerived }.map { ArchivedAccessRead(of: $0) })
         let follows = try await client.readAhead(ids.map { ArchivedFollowsRead(of: $0, for: reader, after: nil) })
         let withThreads: [ConversationID] = zip(ids, follows).filter { !$1.isEmpty }.map(\.0)
-        if !withThreads.isEmpty, try await client.speaks(News.since) {
-            try await client.readAhead(withThreads.map { ArchivedSightingsRead(of: $0, for: reader, after: nil) })
-        }
+        try await client.readAhead(withThreads.map { ArchivedSightingsRead(of: $0, for: reader, after: nil) })
         try await client.readAhead(ids.map { ScheduledRead(of: reader, in: $0) })
         let pages = try await client.readAhead(ids.map { ArchivedMessagesRead(of: $0, for: reader, after: 0) })
         try await client.readAhead(

@@ -14,7 +14,7 @@ extension Import {
     package static func checkAccounts(chosen: [String], placeholders: [String], in client: DataClient) async throws
         -> Set<String>
     {
-        let issuers = try await client.begin("import", as: Cluster.self).issuers ?? []
+        let issuers = try await client.begin("import", as: Cluster.self).issuers
         try await client.requireUpgraded()
         let wanted = chosen.map { (name: $0, isChosen: true) } + placeholders.map { (name: $0, isChosen: false) }
         let stored = try await client.accounts(of: wanted.compactMap { UsernameRules.userID(named: $0.name) })

@@ -7,12 +7,11 @@ internal import RoostServer
 /// `roost import`: adds what a running cluster lacks. The same file always leads to the same commands, and each of them
 /// takes effect once, so an import can be repeated.
 package struct Import: Sendable {
-    /// Nodes of 1.0 do not tell their limits.
     struct Cluster: Decodable {
         var partitions: UInt16
-        var maxMembers: Int?
-        var issuers: [String]?
-        var retentionSeconds: Int64?
+        var maxMembers: Int
+        var issuers: [String]
+        var retentionSeconds: Int64
     }
 
     /// Whether the file is a whole export, or one of several that were made from another product's.

@@ -1,12 +1,12 @@
 internal import RoostCore
 
 /// The parts of a node's status report (`NodeStatus`) that the health check needs. Some fields are optional, because
-/// nodes of version 1.0 do not send them, and because a node omits the largest parts of a report that is too long.
+/// a node omits what does not apply to it, and the largest parts of a report that is too long.
 struct NodeReport: Decodable {
     struct Cluster: Decodable {
         var cluster: String
         var version: String
-        var peerVersion: Int?
+        var peerVersion: Int
         var status: String
         var waitingFor: String?
         var problems: [String]

@@ -105,13 +105,13 @@ extension ClusterPicture {
 
     private var versionFindings: [Health.Finding] {
         let versions = members.compactMap { member in
-            member.says.map { (id: member.id, text: "\($0.version) (peer protocol \($0.peerVersion ?? 1))") }
+            member.says.map { (id: member.id, text: "\($0.version) (peer protocol \($0.peerVersion))") }
         }
         let texts = Set(versions.map(\.text)).sorted()
         let running = texts.map { text in
             "\(Words.list(versions.filter { $0.text == text }.map(\.id), "runs", "run")) \(text)"
         }
-        let isOld = own.peerVersion ?? 1 < Int(PeerFrameCodec.versions.upperBound)
+        let isOld = own.peerVersion < Int(PeerFrameCodec.versions.upperBound)
         guard texts.count > 1 || isOld else { return [] }
         return [
             .init(

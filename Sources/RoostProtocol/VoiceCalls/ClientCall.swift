@@ -17,8 +17,6 @@ public struct ClientCall: ClientOperation, Sendable, Equatable {
         case signal(VoiceCall.Key, ByteBuffer)
     }
 
-    /// The name that a session must list in its `features` to take part in calls.
-    package static let feature: String = "calls"
     package static let maxSignalBytes: Int = 32_768
 
     package var kind: Kind

@@ -68,7 +68,7 @@ struct RemovalRoutes: FeaturePart {
             RemovePersonCommand(TeamRemoval(of: user, by: admin, keepsHooks: keepsHooks), step: .begin))
         await node.revokeSessions(of: user)
         let isDone = await node.within(milliseconds: Self.patienceMilliseconds) {
-            await node.touchConversations(of: user, cause: .profile)
+            await node.touchConversations(of: user)
             return (try? await holdsNothingSoon(user, keepingHooks: keepsHooks)) ?? false
         }
         var response: Response = .object { $0.field("status", isDone ? "removed" : "removing") }

@@ -37,7 +37,7 @@ extension Services {
 
     private func setGuest(_ isGuest: Bool, of user: UserID) async throws {
         try await node.apply(ChangeSecurityCommand(user, .guest(isGuest)), explaining: [.conflict: .guestAsAdmin])
-        await node.touchConversations(of: user, cause: .profile)
+        await node.touchConversations(of: user)
         // Waits until every node's cached copy of the account has expired. Until then, another node could still let a
         // new guest create a group.
         try await gate.outwait()

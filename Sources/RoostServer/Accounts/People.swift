@@ -25,7 +25,7 @@ extension NodeService {
                 try await prepareEnabling(of: account)
             }
         }
-        guard let cause = TouchConversationsCommand.Cause(change) else {
+        guard change.touchesConversations else {
             try await apply(ChangeAccountCommand(user, change))
             return
         }
@@ -33,10 +33,10 @@ extension NodeService {
             try await apply(ChangeAccountCommand(user, change))
         } catch {
             // The outcome may be unknown.
-            if error.status == .serviceUnavailable { await touchConversations(of: user, cause: cause) }
+            if error.status == .serviceUnavailable { await touchConversations(of: user) }
             throw error
         }
-        await touchConversations(of: user, cause: cause)
+        await touchConversations(of: user)
     }
 
     private func prepareEnabling(of account: AccountRecord) async throws(Problem) {

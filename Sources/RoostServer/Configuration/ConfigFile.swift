@@ -80,13 +80,7 @@ package enum ConfigFile {
         var config = ClusterConfig(cluster: cluster, replication: replication, nodes: nodes)
         config.partitions = try root.take("partitions")?.integer(in: 1...1_024) ?? config.partitions
         for feature in features { try feature.readKeys(root, &config) }
-        if let limits = try root.take("limits")?.section() {
-            if limits.take("messages_per_second_device") != nil {
-                config.warnings.append(
-                    "limits.messages_per_second_device has no effect: use limits.messages_per_second_user")
-            }
-            try limits.finish(reading: ConfigKnobs.limits, into: &config.limits)
-        }
+        try root.take("limits")?.section().finish(reading: ConfigKnobs.limits, into: &config.limits)
         try root.take("timing")?.section().finish(reading: ConfigKnobs.timing, into: &config.timing)
         try root.take("durability")?.section().finish(reading: ConfigKnobs.durability, into: &config.durability)
         if let security = try root.take("security")?.section() {

@@ -24,10 +24,7 @@ struct DeviceRoutes: FeaturePart {
     private func list(_ caller: Caller) async throws -> Response {
         guard let devices = try await node.ask(DevicesRead(of: caller.user)) else { throw Problem(.unknownUser) }
         let rows = await node.whereabouts(of: devices, caller.user)
-        // No device can have been linked before all nodes are upgraded.
-        let origins =
-            await node.isAwaitingUpgrade(to: DeviceLink.since)
-            ? [] : try await node.ask(DeviceOriginsRead(of: caller.user))
+        let origins = try await node.ask(DeviceOriginsRead(of: caller.user))
         let signedOut = try await signedOutDevices(of: caller)
         return .json {
             $0.objects(rows) { json, row in

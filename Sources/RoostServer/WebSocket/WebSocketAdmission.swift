@@ -117,18 +117,14 @@ final class WebSocketAdmission: HTTPService {
         case "auto": clientAcks = false
         default: throw .invalid("ack must be auto or client")
         }
-        // Ignore unknown features, so that newer clients work with older nodes.
-        let features: [String] = (query["features"] ?? "")[...].parts(between: ",").map { String($0) }
-        var session: SessionRequest = SessionRequest(
+        let features = SessionFeatures(names: (query["features"] ?? "")[...].parts(between: ",").map { String($0) })
+        var session = SessionRequest(
             user: caller.user, device: device, start: start, speaksRoostV1: offer.speaksRoostV1, clientAcks: clientAcks,
-            signals: features.contains("signals"), changes: features.contains("changes"),
-            streams: features.contains("streams"),
-            tokenExpires: caller.expires, tokenIssued: caller.issued, token: caller.token,
+            features: features, tokenExpires: caller.expires, tokenIssued: caller.issued, token: caller.token,
             checkToken: check(for: caller.user, device))
-        session.features = Array(features.lazy.filter { !["signals", "changes", "streams"].contains($0) }.prefix(16))
-        session.describe = describe(for: caller.user, isLean: session.asksForLean)
+        session.describe = describe(for: caller.user, isLean: features.isLean)
         if let text = query["backlog"] {
-            guard let count = UInt64(text), features.contains("state") else {
+            guard let count = UInt64(text), features.contains(.state) else {
                 throw .invalid("backlog must be a number of events, and needs features=state")
             }
             session.backlog = count

@@ -72,7 +72,7 @@ final class ListWatch: FeatureWatch, @unchecked Sendable {
         let change = Command(ChangeAccountCommand(users[0], .profile(ProfileChange(name: "名 \(place)"))))
         ask { [users] node in
             _ = await node.propose(change)
-            await node.touchConversations(of: users[0], cause: .profile)
+            await node.touchConversations(of: users[0])
         } then: { [weak self] in
             self?.compare(place, isLast: true)
         }

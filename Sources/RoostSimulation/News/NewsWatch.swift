@@ -66,9 +66,7 @@ final class NewsWatch: WorkloadWatch, @unchecked Sendable {
     private func change(_ change: AccountChange, of user: UserID) {
         ask { node -> Bool in
             _ = await node.propose(Command(ChangeAccountCommand(user, change)))
-            if let cause = TouchConversationsCommand.Cause(change) {
-                await node.touchConversations(of: user, cause: cause)
-            }
+            if change.touchesConversations { await node.touchConversations(of: user) }
             return true
         } then: { _, _, _ in
         }

@@ -166,12 +166,13 @@ package final class SimulationDevice: @unchecked Sendable {
                 executor.schedule(after: 1_000_000) { answer(verdict(text)) }
             }
         }
+        var asked = SessionFeatures(names: features).union(.changes)
+        if wantsSignals { asked.insert(.signals) }
+        if wantsStreams { asked.insert(.streams) }
         var request = SessionRequest(
-            user: user, device: device, start: start, speaksRoostV1: true, clientAcks: true, signals: wantsSignals,
-            changes: true, streams: wantsStreams, tokenExpires: tokenExpires, token: token, checkToken: check)
-        (request.features, request.describe) = (
-            features, describe ?? (features.contains("state") ? describer(target) : nil)
-        )
+            user: user, device: device, start: start, speaksRoostV1: true, clientAcks: true, features: asked,
+            tokenExpires: tokenExpires, token: token, checkToken: check)
+        request.describe = describe ?? (asked.contains(.state) ? describer(target) : nil)
         request.backlog = backlog
         request.backing = backing
         request.seen = followsSDKRules ? seen : nil

@@ -30,7 +30,7 @@ package final class SimulationPhone: @unchecked Sendable {
     package init(_ device: SimulationDevice, in cluster: SimulationCluster) {
         self.device = device
         executor = cluster.executor
-        device.features.append(ClientCall.feature)
+        device.features.append("calls")
         device.onUnknownFrame = { [weak self] text in
             try? JSONObject.read(text) { (json) throws(FrameError) in try self?.take(json) }
         }

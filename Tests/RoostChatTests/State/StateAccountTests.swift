@@ -68,7 +68,7 @@ import Testing
             machine.apply(Command(ChangeAccountCommand(user(1), change)))
         }
         #expect(change(.profile(.init(about: "天気", isBot: true))) == .done)
-        #expect(machine.last.profiles.map(\.about) == ["天気"] && machine.last.profiles.map(\.isBot) == [true])
+        #expect(machine.state.account(user(1)).map(Person.init).map { $0.about == "天気" && $0.isBot } == true)
         #expect(change(.profile(.init(name: "Ada"))) == .done)
         #expect(change(.profile(.init(about: String(repeating: "a", count: 1_025)))) == .rejected(.invalid))
         machine.restart()

@@ -121,8 +121,8 @@ struct LinkRulesTests {
 
     @Test func aNodeThatIsTooOldIsToldHowToUpgrade() {
         let decision = rules().decide(hello { $0.maxVersion = 1 }, role: .accepted, latestEpoch: nil)
-        #expect("\(decision)".contains("node-1 is older than Roost 1.4: stop all nodes, install the new version"))
+        #expect("\(decision)".contains("node-1 is older than Roost 1.5: stop all nodes, install the new version"))
         let byOldNode = HandshakeRefusal(code: .noCommonVersion, text: "this node speaks versions 1 to 4")
-        #expect(byOldNode.explanation.hasPrefix("that node is older than Roost 1.4: stop all nodes"))
+        #expect(byOldNode.explanation.hasPrefix("that node is older than Roost 1.5: stop all nodes"))
     }
 }

@@ -41,7 +41,7 @@ final class FakeNode: NodeService {
         /// Replicas speak for the accounts where `onRead` refuses.
         var hasSurvivors = false
         var revoked: [UserID] = []
-        var touches: [TouchConversationsCommand.Cause] = []
+        var touches: [UserID] = []
         var drained = false
         var leaving: [NodeID] = []
         var removed: [NodeID] = []
@@ -277,7 +277,7 @@ final class FakeNode: NodeService {
         case let read as BacklogSizesRead: return read.answer([])
         case is FileRead, is FilesRead, is FileUsesRead, is FileCopyRead, is FileBlockRead:
             return .failure(.unknownFile)
-        case is LogRead, is ReadableConversationsRead, is ArchivedConversationRead, is ArchivedMessagesRead:
+        case is ReadableConversationsRead, is ArchivedConversationRead, is ArchivedMessagesRead:
             return .failure(.invalid)
         case let read as OutlinesRead:
             return read.answer(state.messages.filter { $0.seq < read.before }.map(MessageOutline.init))
@@ -347,8 +347,8 @@ final class FakeNode: NodeService {
         }
     }
 
-    func touchConversations(of user: UserID, cause: TouchConversationsCommand.Cause) async {
-        state.withLockedValue { $0.touches.append(cause) }
+    func touchConversations(of user: UserID) async {
+        state.withLockedValue { $0.touches.append(user) }
     }
 
     func clusterID() async -> UUID128 {

@@ -96,7 +96,10 @@ final class ScriptedCluster: Sendable {
             return files.withLockedValue { $0[String(file)] }.map { (200, $0) } ?? (503, [])
         }
         guard let text = fields["request"] else {
-            let cluster = #"{"name":"test","id":"\#(id.value)","partitions":1,"rehearsal":\#(isRehearsal.value)}"#
+            let cluster = """
+                {"name":"test","id":"\(id.value)","partitions":1,"rehearsal":\(isRehearsal.value),
+                 "issuers":[],"max_members":\(Int.max),"retention_seconds":0}
+                """
             return (200, Array(cluster.utf8))
         }
         guard target.hasSuffix("piece") else {

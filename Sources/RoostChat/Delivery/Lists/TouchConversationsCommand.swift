@@ -14,16 +14,6 @@ package struct TouchConversationsCommand: Sendable, Hashable, StoredCommand, Wir
         /// The user was disabled or enabled. That changes whether they count for the ticks which show others that a
         /// message was delivered or read.
         case ticks = 3
-
-        /// Returns the cause for a change of an account, or nil if no list of conversations shows the change.
-        package init?(_ change: AccountChange) {
-            switch change {
-            case .profile(let profile) where profile.isPublic: self = .profile
-            case .deleted, .disabled: self = .profile
-            case .block, .unblock: self = .blocks
-            default: return nil
-            }
-        }
     }
 
     package var partition: PartitionID
@@ -37,7 +27,6 @@ package struct TouchConversationsCommand: Sendable, Hashable, StoredCommand, Wir
     }
 
     package static let tag: CommandTag = CommandTag(181, "touchConversations")
-    package var neededVersion: UInt16 { cause == .ticks ? News.since : Self.since }
     package var home: HomePartition { .at(partition) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.partition, $0.cause) }, Self.init) }
 
@@ -75,5 +64,16 @@ extension PartitionState {
             }
         }
         return touched
+    }
+}
+
+extension AccountChange {
+    /// Whether other users' lists of conversations show this change.
+    package var touchesConversations: Bool {
+        switch self {
+        case .profile(let profile): profile.isPublic
+        case .deleted, .disabled, .block, .unblock: true
+        default: false
+        }
     }
 }

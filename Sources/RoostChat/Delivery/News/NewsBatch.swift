@@ -25,7 +25,6 @@ package struct NewsBatch: FrameItem, Sendable, Equatable, WireRecord {
     }
 
     static var tag: UInt8 { 0x4e }
-    var since: UInt16 { News.since }
     static func frame(_ items: [Self]) -> PeerFrame { .newsBatches(items) }
 
     package static var fields: some WireFields<Self> {

@@ -54,7 +54,6 @@ package struct OwedTouchesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package init(of user: UserID) { self.user = user }
 
     static var tag: UInt8 { 67 }
-    static var since: UInt16 { News.since }
     var home: HomePartition { .of(user) }
     package static var fields: some WireFields<Self> { FieldList({ $0.user }, Self.init(of:)) }
 
@@ -78,7 +77,6 @@ package struct SettleTouchesCommand: Sendable, Equatable, StoredCommand, WireRec
     }
 
     package static let tag = CommandTag(121, "settleTouches")
-    package static var since: UInt16 { News.since }
     package var home: HomePartition { .of(user) }
 
     package static var fields: some WireFields<Self> {

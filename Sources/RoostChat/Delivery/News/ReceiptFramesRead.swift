@@ -33,7 +33,6 @@ package struct ReceiptFramesRead: Sendable, Equatable, DeclaredRead, WireRecord 
     }
 
     static var tag: UInt8 { 68 }
-    static var since: UInt16 { News.since }
     var home: HomePartition { .of(conversation) }
     var needs: StateNeeds { .conversations([conversation], for: viewers.first) }
 

@@ -1,5 +1,4 @@
 package import RoostCore
-package import RoostProtocol
 
 /// What travels on an established link between two nodes. Each frame is one type that conforms to `FrameBody`, or a
 /// list of a type that conforms to `FrameItem`.
@@ -40,7 +39,6 @@ package enum PeerFrame: Sendable, Equatable {
     case signals([UserSignal])
     case news([SessionNews])
     case newsBatches([NewsBatch])
-    case profiles([Person])
     case voiceCalls([CallNews])
     case revoked(RevokedUsers)
     /// Sessions with one of these tokens end with 4401.
@@ -53,7 +51,7 @@ package enum PeerFrame: Sendable, Equatable {
         Reach.self, Draining.self, RingMessage.self, RepairMessage.self, RaftEnvelope.self, Proposal.self,
         ProposalResult.self, ReadCall.self, ReadReply.self, OpenRequest.self, OpenReply.self, SubscriptionEnd.self,
         DeliverBatch.self, StreamStatus.self, AckBatch.self, UserSignal.self, SessionNews.self, RevokedUsers.self,
-        UserRevocations.self, RelayedFrame.self, TracedMessage.self, Person.self, FootprintNews.self, LaterFrame.self,
+        UserRevocations.self, RelayedFrame.self, TracedMessage.self, FootprintNews.self, LaterFrame.self,
         WitnessedRead.self, WitnessedOpen.self, CallNews.self, LinkCheck.self, DetourRequest.self, NewsBatch.self,
     ]
 
@@ -89,7 +87,6 @@ package enum PeerFrame: Sendable, Equatable {
         case .signals(let items): visitor.visit(items)
         case .news(let items): visitor.visit(items)
         case .newsBatches(let items): visitor.visit(items)
-        case .profiles(let items): visitor.visit(items)
         case .voiceCalls(let items): visitor.visit(items)
         case .revoked(let body): visitor.visit(body)
         case .tokensRevoked(let items): visitor.visit(items)

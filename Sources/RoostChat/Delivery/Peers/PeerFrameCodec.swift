@@ -5,7 +5,7 @@ package import RoostCore
 /// `docs/internals/peer-protocol.md` has every frame by its bytes.
 package enum PeerFrameCodec {
     /// The versions of the protocol that this build speaks. A link uses the highest that both ends speak.
-    package static let versions: ClosedRange<UInt16> = 5...7
+    package static let versions: ClosedRange<UInt16> = 6...7
     /// The version that Roost 2.0 has introduced.
     package static let roost2: UInt16 = 7
     /// Every node that this build links with speaks this version, so only later additions must wait for an upgrade.

@@ -73,14 +73,6 @@ package struct SessionNews: FrameItem, Sendable, Equatable, WireValue {
     }
 
     static var tag: UInt8 { 0x4a }
-
-    package var since: UInt16 {
-        switch kind {
-        case .text, .typing, .changed, .piece, .aboutAnswer, .lacks, .outdated: PeerFrameCodec.oldest
-        case .profile, .receipts, .everything: News.since
-        }
-    }
-
     static func frame(_ items: [Self]) -> PeerFrame { .news(items) }
 
     package func encode(into buffer: inout ByteBuffer) {
@@ -138,12 +130,6 @@ extension SessionNews.Kind: WireValue {
         case .everything: self = .everything
         }
     }
-}
-
-/// A user's new name or avatar, on its way from the account's leader to the leaders of their conversations.
-extension Person: FrameItem {
-    static var tag: UInt8 { 0x4b }
-    static func frame(_ items: [Self]) -> PeerFrame { .profiles(items) }
 }
 
 extension ClientSignal.Kind: WireValue {

@@ -75,9 +75,6 @@ package struct OpenRequest: FrameBody, Sendable, Equatable {
 
     static var tag: UInt8 { 0x40 }
     static var mayBeRelayed: Bool { true }
-    var since: UInt16 {
-        resumption != nil || sessions.contains(where: \.isResumed) ? News.since : PeerFrameCodec.oldest
-    }
     var frame: PeerFrame { .open(self) }
 
     package func encode(into buffer: inout ByteBuffer) {
@@ -105,7 +102,6 @@ package struct WitnessedOpen: FrameBody, Sendable, Equatable {
 
     static var tag: UInt8 { 0x4d }
     static var mayBeRelayed: Bool { true }
-    var since: UInt16 { request.since }
     var frame: PeerFrame { .witnessedOpen(self) }
 
     package func encode(into buffer: inout ByteBuffer) {

@@ -1,5 +1,4 @@
 package import RoostModel
-package import RoostProtocol
 
 /// Collects the deliveries and news that a leader has for its subscribers, by node, while it handles one event.
 ///
@@ -108,14 +107,5 @@ package struct StreamOutput {
     /// in which they learn of new unread counts.
     package mutating func describe(_ conversation: ConversationID, toStatelessSessionsOf users: [UserID]) {
         tell(listeners(users, wantingState: false), .changed, in: conversation)
-    }
-
-    /// Tells the users' sessions of a person's new name or avatar.
-    package mutating func tell(_ users: [UserID], of person: Person, charge: Charge) {
-        let listeners = listeners(users)
-        guard charge(person.user, listeners.count) else { return }
-        // News needs a conversation id, but sessions ignore it unless the frame is only for conversations on screen. So
-        // any id will do.
-        tell(listeners, .text(UserFrame(person).text), in: ConversationID(direct: person.user, person.user))
     }
 }

@@ -4,7 +4,7 @@ enum ArchiveFeature: Feature {
         ArchivedConversation.self, RestrictImportCommand.self, HandOverImportCommand.self, ImportAbsenceCommand.self,
     ]
     static let reads: [any DeclaredRead.Type] = [
-        LogRead.self, ReadableConversationsRead.self, ArchivedConversationRead.self, ArchivedMessagesRead.self,
+        ReadableConversationsRead.self, ArchivedConversationRead.self, ArchivedMessagesRead.self,
         AppliedIndexRead.self, OpenSnapshotRead.self, SnapshotPieceRead.self, CloseSnapshotRead.self,
         ConversationIDsRead.self, ConversationEndRead.self,
     ]

@@ -2,41 +2,6 @@ internal import NIOCore
 package import RoostCore
 package import RoostModel
 
-/// Reads committed entries of a log that is not compacted, as a backup of format 1 has them. The read is refused as
-/// `invalid` if the log ends before `after`.
-package struct LogRead: Sendable, Equatable, DeclaredRead, WireRecord {
-    package var after: UInt64
-    package init(after: UInt64) { self.after = after }
-
-    static var tag: UInt8 { 128 }
-    static var isExport: Bool { true }
-    package static var fields: some WireFields<Self> { FieldList({ $0.after }, Self.init) }
-
-    package func answer(in replica: ReplicaView) -> ReadStep<LogPage> {
-        guard after <= replica.state.appliedIndex else { return .refuse(.invalid) }
-        let partition = replica.partition
-        let proven = replica.state.appliedIndex
-        return .fromArchive(.everything) { store in
-            var page = LogPage()
-            var last = after
-            var room = archivePageBytes
-            while room > 0 {
-                // The end is looked up again after each read. Entries that were applied meanwhile may have stripped
-                // (erased the content of) entries that were just read, and the backup must then include them too.
-                let end = max(proven, try store.appliedIndex(partition))
-                page.isLast = last >= end
-                if page.isLast { break }
-                let entries = try store.entries(partition: partition, from: last + 1, through: end, maxBytes: room)
-                guard let newest = entries.last else { return nil }
-                last = newest.index
-                room -= entries.reduce(0) { $0 + $1.payload.readableBytes + 8 }
-                page.entries += entries.map(\.portable)
-            }
-            return page
-        }
-    }
-}
-
 /// Consecutive entries of a log. Backups of format 1 are stored in this form.
 package struct LogPage: Sendable, Equatable, WireRecord, BinaryCodable {
     package var entries: [RaftEntry]
@@ -224,21 +189,6 @@ extension ReadStep {
             // If the replica was removed from this node meanwhile, its tables may have been cleared during the read.
             guard let found, !replica.isGone else { return .refuse(.unavailable) }
             return .answer(found)
-        }
-    }
-}
-
-extension RaftEntry {
-    /// The entry as it is written to a backup, from which another cluster may be restored. Entries about nodes and
-    /// signing keys are emptied. The other cluster has nodes of its own, and must refuse this cluster's tokens, because
-    /// it does not know which of them were revoked after the backup. An empty entry keeps the place, for readers who
-    /// count entries.
-    fileprivate var portable: RaftEntry {
-        switch (kind, stamped?.command) {
-        case (.configuration, _), (_, .other(is Ring)), (_, .other(is RingChange)), (_, .other(is SigningKey)),
-            (_, .other(is ActivateSigningKeyCommand)), (_, .other(is RemoveSigningKeyCommand)):
-            RaftEntry(index: index, term: term, kind: .noop, payload: ByteBuffer())
-        default: self
         }
     }
 }

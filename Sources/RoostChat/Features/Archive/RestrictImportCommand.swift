@@ -68,7 +68,6 @@ package struct HandOverImportCommand: Sendable, Equatable, StoredCommand, WireRe
     }
 
     package static let tag: CommandTag = CommandTag(172, "handOverImport")
-    package static var since: UInt16 { 6 }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { restriction.home }
     package var conversations: [ConversationID] { restriction.conversations }

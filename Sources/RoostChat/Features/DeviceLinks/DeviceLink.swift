@@ -8,8 +8,6 @@ package import RoostModel
 /// Times are microseconds since 1970, by the wall clock of the node that received the request. A log entry's timestamp
 /// would not do, because it may be days ahead after a clock was wrong.
 package struct DeviceLink: Sendable, Equatable, WireRecord, BinaryCodable {
-    /// The protocol version that introduced device links.
-    package static let since: UInt16 = 6
     /// The most links that a partition holds. Further links are refused.
     static let capacity: Int = 1_000
     /// The most links of one user that a partition holds. Making another link removes the oldest.
@@ -134,7 +132,6 @@ package struct DeviceLinkRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package init(_ id: InviteID) { self.id = id }
 
     static var tag: UInt8 { 85 }
-    static var since: UInt16 { DeviceLink.since }
     var home: HomePartition { .of(id) }
     package static var fields: some WireFields<Self> { FieldList({ $0.id }, Self.init) }
 

@@ -34,7 +34,6 @@ package struct DeviceLinkCommand: Sendable, Equatable, StoredCommand, WireRecord
     }
 
     package static let tag = CommandTag(130, "deviceLink")
-    package static var since: UInt16 { DeviceLink.since }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(id) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.id, $0.step, $0.time) }, Self.init) }

@@ -46,7 +46,6 @@ package struct DeviceOriginsRead: Sendable, Equatable, DeclaredRead, WireRecord 
     package init(of user: UserID) { self.user = user }
 
     static var tag: UInt8 { 86 }
-    static var since: UInt16 { DeviceLink.since }
     var home: HomePartition { .of(user) }
     package static var fields: some WireFields<Self> { FieldList({ $0.user }, Self.init(of:)) }
 

@@ -16,7 +16,6 @@ package struct RegisterLinkedDeviceCommand: Sendable, Equatable, StoredCommand, 
     }
 
     package static let tag = CommandTag(131, "registerLinkedDevice")
-    package static var since: UInt16 { DeviceLink.since }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(link.user) }
     package var isLimited: Bool { true }
@@ -59,7 +58,6 @@ package struct RemoveWithLinkedDevicesCommand: Sendable, Equatable, StoredComman
     }
 
     package static let tag = CommandTag(132, "removeWithLinkedDevices")
-    package static var since: UInt16 { DeviceLink.since }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(user) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.device, $0.keptToken) }, Self.init) }

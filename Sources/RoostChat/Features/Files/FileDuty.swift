@@ -41,7 +41,7 @@ package struct FileDuty: Duty {
 
     package func heeds(_ output: ApplyOutput, _ state: PartitionState) -> Bool {
         output.committed.indices.contains { output.committed[$0].message.change?.kind == .delete }
-            || output.profiles.contains(where: \.isDeleted)
+            || !output.deletedAccounts.isEmpty
     }
 
     package mutating func takeOver(from former: Self) {
@@ -61,8 +61,8 @@ package struct FileDuty: Duty {
                     .ask(FilesRead(among: [$0])) { .records((try? $0.get()) ?? []) }
                 }
             }
-            for person in output.profiles where person.isDeleted {
-                let photos = state.files.rows.filter { $0.uses.contains { AvatarOwner($0) == .user(person.user) } }
+            for user in output.deletedAccounts {
+                let photos = state.files.rows.filter { $0.uses.contains { AvatarOwner($0) == .user(user) } }
                 review(photos, isOfSweep: false, state, now: now, into: &effects)
             }
         case .tick:

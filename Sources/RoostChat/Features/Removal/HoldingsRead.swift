@@ -19,7 +19,6 @@ package struct HoldingsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     static var tag: UInt8 { 76 }
-    static var since: UInt16 { TeamRemoval.since }
     var needs: StateNeeds { .lists([user]) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.after) }, Self.init(of:after:)) }
 

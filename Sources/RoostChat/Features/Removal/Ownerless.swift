@@ -33,7 +33,6 @@ package struct OwnerlessRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package init(after: ConversationID?) { self.after = after }
 
     static var tag: UInt8 { 77 }
-    static var since: UInt16 { TeamRemoval.since }
     package static var fields: some WireFields<Self> { FieldList({ $0.after }, Self.init(after:)) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<Page> {
@@ -61,7 +60,6 @@ package struct OwnerCandidatesRead: Sendable, Equatable, DeclaredRead, WireRecor
     }
 
     static var tag: UInt8 { 75 }
-    static var since: UInt16 { TeamRemoval.since }
     var home: HomePartition { .of(conversation) }
     var needs: StateNeeds { .conversations([conversation], for: admin) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.admin) }, Self.init(of:for:)) }
@@ -90,7 +88,6 @@ package struct NameOwnerCommand: Sendable, Equatable, StoredCommand, WireRecord 
     }
 
     package static let tag = CommandTag(126, "nameOwner")
-    package static var since: UInt16 { TeamRemoval.since }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(conversation) }
     package var loads: (conversation: ConversationID, user: UserID)? { (conversation, admin) }

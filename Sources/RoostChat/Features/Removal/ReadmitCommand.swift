@@ -14,7 +14,6 @@ package struct ReadmitCommand: Sendable, Equatable, StoredCommand, WireRecord {
     }
 
     package static let tag = CommandTag(127, "readmit")
-    package static var since: UInt16 { TeamRemoval.since }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(conversation) }
     package var isLimited: Bool { true }

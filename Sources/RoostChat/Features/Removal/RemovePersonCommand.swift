@@ -28,7 +28,6 @@ package struct RemovePersonCommand: Sendable, Equatable, StoredCommand, WireReco
     }
 
     package static let tag = CommandTag(125, "removePerson")
-    package static var since: UInt16 { TeamRemoval.since }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(removal.user) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.removal, $0.step) }, Self.init(_:step:)) }
@@ -61,8 +60,8 @@ package struct RemovePersonCommand: Sendable, Equatable, StoredCommand, WireReco
             return .rejected(.limitExceeded)
         }
         // Both commands use the rules of a fixed protocol version, so that a replay always has the same result.
-        _ = SetRoleCommand(user, .user).revised(for: TeamRemoval.since).apply(to: &state, stamp: stamp, into: &output)
-        _ = ChangeAccountCommand(user, .disabled(true)).revised(for: TeamRemoval.since)
+        _ = SetRoleCommand(user, .user).revised(for: 6).apply(to: &state, stamp: stamp, into: &output)
+        _ = ChangeAccountCommand(user, .disabled(true)).revised(for: 6)
             .apply(to: &state, stamp: stamp, into: &output)
         guard var account = state.account(user) else { return .rejected(.unknownUser) }
         account.security.invitesEndedAt = state.time(at: stamp)

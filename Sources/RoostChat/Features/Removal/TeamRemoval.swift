@@ -33,9 +33,6 @@ enum RemovalFeature: Feature {
 /// While the removal is unfinished, the record is also a row in the account's partition, which tells the leader's
 /// `RemovalDuty` to carry it out.
 package struct TeamRemoval: Sendable, Hashable, WireRecord, BinaryCodable {
-    /// The version of the protocol between nodes that introduced removals.
-    package static let since: UInt16 = 6
-
     package var user: UserID
     package var keepsHooks: Bool
     /// The admins who asked for the removal. None of them becomes the owner of a private group that the person leaves.

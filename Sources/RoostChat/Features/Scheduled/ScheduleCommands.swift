@@ -8,7 +8,7 @@ package struct ScheduleCommand: Sendable, Equatable, RevisedCommand, WireRecord 
     /// no longer holds, because the earlier version may have been sent meanwhile.
     var replaces: Bool
     /// The protocol version whose rules apply. From version 6 on, a new message is refused if its id is in use.
-    var revision: UInt16 = News.since
+    var revision: UInt16 = 6
 
     package init(_ message: ScheduledMessage, replaces: Bool) {
         self.message = message
@@ -16,7 +16,7 @@ package struct ScheduleCommand: Sendable, Equatable, RevisedCommand, WireRecord 
     }
 
     package static let tag: CommandTag = CommandTag(118, "schedule")
-    static let revisions: [(version: UInt16, tag: CommandTag)] = [(News.since, CommandTag(124, "schedule6"))]
+    static let revisions: [(version: UInt16, tag: CommandTag)] = [(6, CommandTag(124, "schedule6"))]
     static var firstRevision: UInt16 { 5 }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(message.send.conversation) }
@@ -25,7 +25,7 @@ package struct ScheduleCommand: Sendable, Equatable, RevisedCommand, WireRecord 
     }
     /// The send whose id must still be unused. A delayed copy of a request can reach the log after its message was
     /// sent, and must not schedule that message again.
-    package var plannedSend: SendCommand? { revision >= News.since && !replaces ? message.send : nil }
+    package var plannedSend: SendCommand? { revision >= 6 && !replaces ? message.send : nil }
     package static var fields: some WireFields<Self> { FieldList({ ($0.message, $0.replaces) }, Self.init) }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {

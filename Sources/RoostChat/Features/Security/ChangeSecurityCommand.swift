@@ -37,7 +37,7 @@ package struct ChangeSecurityCommand: Sendable, Equatable, RevisedCommand, WireR
 
     package static let tag = CommandTag(113, "changeSecurity")
     static let revisions: [(version: UInt16, tag: CommandTag)] = [
-        (News.since, CommandTag(123, "changeSecurity6")), (PeerFrameCodec.roost2, CommandTag(133, "changeSecurity7")),
+        (6, CommandTag(123, "changeSecurity6")), (PeerFrameCodec.roost2, CommandTag(133, "changeSecurity7")),
     ]
     static var firstRevision: UInt16 { 5 }
     package static var needsIdentity: Bool { true }
@@ -58,13 +58,7 @@ package struct ChangeSecurityCommand: Sendable, Equatable, RevisedCommand, WireR
             output.tokensRevoked.append(UserRevocations(user: user, revocations: record.revocations))
         }
         // Everybody can see who is a guest. All other changes are sent only to the user's own sessions.
-        let person = Person(record).current(at: state.time(at: stamp))
-        if record.isGuest != former.isGuest {
-            output.profiles.append(person)
-            if revision >= News.since { state.oweTouch(of: user, cause: .profile, into: &output) }
-        } else {
-            output.ownSettings.append(person)
-        }
+        if revision >= 6, record.isGuest != former.isGuest { state.oweTouch(of: user, cause: .profile, into: &output) }
         return .done
     }
 
@@ -93,7 +87,7 @@ package struct ChangeSecurityCommand: Sendable, Equatable, RevisedCommand, WireR
         case .removeFactor:
             record.security.factor = nil
             record.security.pendingSecret = nil
-        case .addResetLink(let link) where revision >= News.since: return record.security.add(link, at: time)
+        case .addResetLink(let link) where revision >= 6: return record.security.add(link, at: time)
         case .addResetLink(let link): record.security.resetLink = link
         case .endResetLink: record.security.resetLink?.id = nil
         case .resetPassword(let id, let hash):

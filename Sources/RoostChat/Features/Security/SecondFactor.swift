@@ -111,7 +111,6 @@ package struct UseCodeAloneCommand: Sendable, Equatable, StoredCommand, WireReco
     package init(_ code: UseCodeCommand) { self.code = code }
 
     package static let tag = CommandTag(128, "useCodeAlone")
-    package static var since: UInt16 { 6 }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { code.home }
     package static var fields: some WireFields<Self> { FieldList({ $0.code }, Self.init(_:)) }

@@ -47,7 +47,6 @@ package struct ChangeTeamCommand: Sendable, Equatable, StoredCommand, WireRecord
 
     package static let tag = CommandTag(111, "changeTeam")
     package static var needsIdentity: Bool { true }
-    package var neededVersion: UInt16 { signOnNeedsInvite == nil ? Self.since : 6 }
     package var home: HomePartition { .first }
     package static var fields: some WireFields<Self> {
         FieldList({

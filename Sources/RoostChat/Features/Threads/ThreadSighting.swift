@@ -71,7 +71,6 @@ package struct ArchivedSightingsRead: Sendable, Equatable, DeclaredRead, WireRec
     }
 
     static var tag: UInt8 { 69 }
-    static var since: UInt16 { News.since }
     static var isExport: Bool { true }
     var home: HomePartition { .of(conversation) }
     package static var fields: some WireFields<Self> {

@@ -62,17 +62,11 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
 
     package static let tag = CommandTag(3, "changeAccount")
     static let revisions: [(version: UInt16, tag: CommandTag)] = [
-        (4, CommandTag(241, "changeAccount4")), (News.since, CommandTag(122, "changeAccount6")),
+        (4, CommandTag(241, "changeAccount4")), (6, CommandTag(122, "changeAccount6")),
         (PeerFrameCodec.roost2, CommandTag(129, "changeAccount7")),
     ]
     package static var needsIdentity: Bool { true }
-    package var neededVersion: UInt16 {
-        switch change {
-        case .addSignOn: PeerFrameCodec.roost2
-        case .raiseRevision: News.since
-        default: Self.since
-        }
-    }
+    package var neededVersion: UInt16 { if case .addSignOn = change { PeerFrameCodec.roost2 } else { Self.since } }
     package var home: HomePartition { .of(user) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.change) }, Self.init) }
 
@@ -152,7 +146,7 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
             record.blocked = []
             record.security = AccountSecurity()
             (record.signOn, record.quiet, record.agentTokens) = (SignOn(), QuietRule(), [])
-            if revision >= TeamRemoval.since {
+            if revision >= 6 {
                 record.signOn.wasGuest = former.signOn.wasGuest || former.isGuest && former.identity != nil
             }
             record.reachability = .nobody
@@ -169,12 +163,8 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
         if change == .cleanedUp { output.hasAccountsToErase = true }
         state.write(record, into: &output)
         state.cleanups[user] = record.cleanup
-        let person: Person = shown(record).current(at: state.time(at: stamp))
-        if looksDifferent || record.quiet != former.quiet { output.profiles.append(person) }
-        if record.blocked != former.blocked || record.quiet.level != former.quiet.level, !record.isDeleted {
-            output.ownSettings.append(person)
-        }
-        guard revision >= News.since else { return .done }
+        if record.isDeleted, !former.isDeleted { output.deletedAccounts.append(user) }
+        guard revision >= 6 else { return .done }
         if looksDifferent { state.oweTouch(of: user, cause: .profile, into: &output) }
         if record.disabled != former.disabled, !record.isDeleted {
             state.oweTouch(of: user, cause: .ticks, into: &output)

@@ -56,8 +56,7 @@ package struct AccountRecord: Sendable, Equatable, StoredCommand, WireRecord, Bi
 
     package static let tag = CommandTag(2, "createAccount")
     package var neededVersion: UInt16 {
-        if security.laterFlags != nil || !signOn.tokens.isEmpty { return PeerFrameCodec.roost2 }
-        return isRemoved || signOn.wasGuest ? TeamRemoval.since : Self.since
+        security.laterFlags != nil || !signOn.tokens.isEmpty ? PeerFrameCodec.roost2 : Self.since
     }
     package var home: HomePartition { .of(user) }
 

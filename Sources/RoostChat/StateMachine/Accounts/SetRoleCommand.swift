@@ -29,10 +29,7 @@ package struct SetRoleCommand: Sendable, Equatable, RevisedCommand, WireRecord {
         guard !record.isGuest else { return .rejected(.conflict) }
         record.role = role
         record.security.resetLink?.id = nil
-        if revision >= 5 {
-            record.security.wasAdmin = role == .user
-            if role == .admin { output.ownSettings.append(Person(record).current(at: state.time(at: stamp))) }
-        }
+        if revision >= 5 { record.security.wasAdmin = role == .user }
         state.write(record, into: &output)
         guard role == .user, !state.limits.planted.contains(.demotedKeepsTokens) else { return .done }
         return RevokeTokensCommand(user: user, .all).apply(to: &state, stamp: stamp, into: &output)

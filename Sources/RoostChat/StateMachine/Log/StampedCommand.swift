@@ -19,8 +19,6 @@ package struct StampedCommand: Sendable, Equatable {
     package var command: Command
     /// The leader's clock, if the stamp is too far ahead of it. The entry's deadlines go by this time.
     package var clockTime: Int64?
-    /// The protocol version that introduced `clockTime`.
-    package static let clockTimeSince: UInt16 = 6
 
     package init(stamp: Int64, limits: CommandLimits? = nil, call: CallIdentity? = nil, command: Command) {
         (self.stamp, self.limits, self.call, self.command) = (stamp, limits, call, command)

@@ -1,6 +1,5 @@
 package import RoostCore
 package import RoostModel
-package import RoostProtocol
 
 /// The effects of applying a batch of entries, in order.
 package struct ApplyOutput: Sendable {
@@ -22,10 +21,7 @@ package struct ApplyOutput: Sendable {
     var aboveMarks: [(conversation: ConversationID, user: UserID)] = []
     /// What is out of date at a member's sessions with `features=state`.
     var outdated: [(conversation: ConversationID, user: UserID, what: Outdated)] = []
-    /// Users whose name or avatar changed.
-    package var profiles: [Person] = []
-    /// Users whose private settings have changed, such as their blocks. It serves only clusters without `News`.
-    package var ownSettings: [Person] = []
+    var deletedAccounts: [UserID] = []
     /// Users whose sessions and tokens end.
     package var revoked: [UserID] = []
     /// Users with newly revoked tokens.
@@ -57,8 +53,7 @@ package struct ApplyOutput: Sendable {
         threadNews = []
         aboveMarks = []
         outdated = []
-        profiles = []
-        ownSettings = []
+        deletedAccounts = []
         revoked = []
         tokensRevoked = []
         openedDirect = []

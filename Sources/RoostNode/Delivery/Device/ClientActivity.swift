@@ -23,7 +23,7 @@ struct ClientActivity: Sendable {
     private var nextReport: UInt64 = 0
     private var readMarks = RecentReadMarks()
 
-    init(features: [String]) { knowsThreads = features.contains { ["calls", "polls", "state"].contains($0) } }
+    init(features: SessionFeatures) { knowsThreads = !features.isDisjoint(with: [.calls, .polls, .state]) }
 
     mutating func show(_ conversation: ConversationID?) { focus = conversation }
     mutating func noteThreads() { knowsThreads = true }

@@ -27,9 +27,11 @@ extension Device {
     /// because one event merges several users' choices.
     private func isPassedOver(_ message: Message) -> Bool {
         if let change = message.change {
-            guard request.changes else { return true }
+            guard request.features.contains(.changes) else { return true }
             if change.kind == .hide { return message.sender != request.user }
-            if case .extended(let own) = change.kind, !request.features.contains(own.feature) { return true }
+            if case .extended(let own) = change.kind, request.features.isDisjoint(with: .init(names: [own.feature])) {
+                return true
+            }
             if change.kind.tally != nil { return false }
         }
         return message.originDevice == request.device && message.sender == request.user
@@ -38,7 +40,7 @@ extension Device {
     private func writeMessage(_ n: UInt64, _ message: Message, _ tail: ByteBuffer, isLate: Bool) {
         context.counters.delivered.increment()
         write(OutgoingFrame(message.change == nil ? .message : .changed, n: n, tail: tail))
-        if request.streams { followAnswer(message, isLate: isLate) }
+        if request.features.contains(.streams) { followAnswer(message, isLate: isLate) }
         if wantsNotices { node.onCore { $0.features.notices.consider(message, for: self) } }
     }
 

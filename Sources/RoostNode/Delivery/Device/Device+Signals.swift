@@ -36,7 +36,7 @@ extension Device {
     }
 
     func tell(_ told: SessionNews) {
-        guard told.isOfAnswer ? request.streams : wantsNews, let socket else { return }
+        guard told.isOfAnswer ? request.features.contains(.streams) : wantsNews, let socket else { return }
         let conversation = told.conversation
         switch told.kind {
         case .text(let text, let needsFocus):

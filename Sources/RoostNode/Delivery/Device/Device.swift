@@ -59,9 +59,9 @@ actor Device: CoreActor {
         grant = admitted.grant
         request = admitted.request
         isLimited = admitted.isLimited
-        wantsState = request.features.contains("state")
-        isLean = request.asksForLean
-        wantsNotices = request.features.contains("notices")
+        wantsState = request.features.contains(.state)
+        isLean = request.features.isLean
+        wantsNotices = request.features.contains(.notices)
         openedAt = context.clock.now()
         token = SessionTokenState(request)
         generator = SeededGenerator(seed: session.value)
@@ -81,7 +81,7 @@ actor Device: CoreActor {
     nonisolated var subscription: SubscribedSession {
         SubscribedSession(
             slot: slot, session: session, generation: generation, user: request.user, device: request.device,
-            startAt: startAt, signals: request.signals || request.streams || wantsState)
+            startAt: startAt, signals: !request.features.isDisjoint(with: [.signals, .streams, .state]))
     }
 
     /// - Parameter isRewound: whether the cluster lacks the newest message that the device has.
@@ -93,7 +93,7 @@ actor Device: CoreActor {
                 maxFrame: context.configuration.limits.maxFrame, window: context.configuration.limits.window,
                 nodes: node.onCore { $0.ring.clientURLs },
                 clusterID: node.onCore { $0.ring.record?.clusterID.description }, time: node.onCore { $0.clock.time })
-            welcome.features = SessionRequest.offeredFeatures
+            welcome.features = SessionFeatures.names
             welcome.isLimited = isLimited
             welcome.rewound = isRewound
             welcome.nodeURL = node.onCore { $0.ring.clientURL(of: $0.context.id) }

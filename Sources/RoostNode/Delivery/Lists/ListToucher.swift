@@ -1,4 +1,4 @@
-package import RoostChat
+import RoostChat
 package import RoostCore
 import RoostModel
 
@@ -66,7 +66,9 @@ final class ListToucher: NodeFeature {
         leaders.ask(OwedTouchesRead(of: user), deadline: now + Self.timeout, received)
     }
 
-    func propose(_ commands: [TouchConversationsCommand], then done: @escaping @Sendable (_ areAllDone: Bool) -> Void) {
+    private func propose(
+        _ commands: [TouchConversationsCommand], then done: @escaping @Sendable (_ areAllDone: Bool) -> Void
+    ) {
         let calls: [(PartitionID, CallKind)] = commands.map { ($0.partition, .propose(Command($0))) }
         leaders.callEach(calls, .skipsLeaderless, deadline: now + Self.timeout) { outcomes in
             done(outcomes.allSatisfy { $0.result == .done })
@@ -75,13 +77,7 @@ final class ListToucher: NodeFeature {
 }
 
 extension Node {
-    package func touchConversations(of user: UserID, cause: TouchConversationsCommand.Cause) async {
-        guard links.spoken < News.since else {
-            return await withCheckedContinuation { done in features.lists.settleTouches(of: user) { done.resume() } }
-        }
-        // While some node speaks an older peer protocol, only this one attempt is made. If it fails, clients see the
-        // change when they next get their whole list, at the latest after `ListState.lifetime`.
-        let commands = await footprint(of: user).map { TouchConversationsCommand(of: user, in: $0, cause: cause) }
-        await withCheckedContinuation { done in features.lists.propose(commands) { _ in done.resume() } }
+    package func touchConversations(of user: UserID) async {
+        await withCheckedContinuation { done in features.lists.settleTouches(of: user) { done.resume() } }
     }
 }

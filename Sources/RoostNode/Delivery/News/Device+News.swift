@@ -9,21 +9,15 @@ import RoostProtocol
 extension Device {
     private static let retryMilliseconds = 1_000
 
-    var wantsNews: Bool { request.signals || wantsState }
+    var wantsNews: Bool { request.features.contains(.signals) || wantsState }
 
-    /// Writes a frame that the leader has already encoded, or marks its part as outdated if that is not possible now.
-    /// It is a `receipts` frame, or a `user` frame while the cluster speaks a peer protocol older than `News.since`.
+    /// Writes a `receipts` frame that the leader has already encoded, or marks the receipts as outdated if that is not
+    /// possible now.
     func offer(_ text: ByteBuffer, about conversation: ConversationID) {
-        var part = ShownPart.receipts(conversation)
-        if text.readableBytesView.starts(with: #"{"op":"user""#.utf8),
-            case .signal(.user(let frame))? = try? ServerFrame(parsing: text)
-        {
-            part = .profile(frame.user)
-        }
         // If the conversation is being looked up right now, the result may have older read marks. So the receipts must
         // be sent after that result.
-        let isBehind = part == .receipts(conversation) && outdated.current == .conversation(conversation)
-        if socket?.isWritable == true, !isBehind { write(text, as: part) } else { refresh(part) }
+        let isBehind = outdated.current == .conversation(conversation)
+        if socket?.isWritable == true, !isBehind { write(text) } else { refresh(.receipts(conversation)) }
     }
 
     /// Sends the client a description of the whole conversation, with its members.
@@ -65,10 +59,8 @@ extension Device {
         guard socket?.isWritable == true, let part = outdated.next() else { return }
         switch part {
         case .team: refreshed(part, .success(TeamFrame().text))
-        case .profile: node.onCore { $0.features.refresher.add(self, to: part) }
-        case .receipts where node.onCore({ $0.links.spoken }) >= News.since:
-            node.onCore { $0.features.refresher.add(self, to: part) }
-        case .conversation(let id), .receipts(let id):
+        case .profile, .receipts: node.onCore { $0.features.refresher.add(self, to: part) }
+        case .conversation(let id):
             guard let describe = request.describe else { return refreshed(part, .success(nil)) }
             describe(id) { [weak self] description in self?.onCore { $0.described(id, as: description) } }
         }

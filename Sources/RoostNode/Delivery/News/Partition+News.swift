@@ -24,8 +24,6 @@ struct NewsProgress {
 /// the leader then repeats the news that it has missed. The *told index* is the log index up to which all news has been
 /// sent.
 extension Partition {
-    private var numbersNews: Bool { node.onCore { $0.links.spoken } >= News.since }
-
     /// Begins the news anew at the applied index. The news of earlier entries is sent only to nodes that open their
     /// streams.
     func restartNews() {
@@ -45,7 +43,6 @@ extension Partition {
     }
 
     private func send(_ sessions: [SessionNews], accounts: [AccountNews] = [], to target: NodeID) {
-        guard numbersNews else { return send(unnumbered: sessions, to: target) }
         let partition = id
         let term = inPlace(&raft) { $0.term }
         let told = toldIndex
@@ -61,14 +58,7 @@ extension Partition {
     /// Sends news without giving it a position in the stream. The news that accompanies the result of opening a stream
     /// needs this, because that result already names the stream's last position.
     func send(unnumbered sessions: [SessionNews], to target: NodeID) {
-        node.onCore { node in
-            // While some node speaks an older peer protocol, news that it could not decode is replaced with `.changed`,
-            // which makes the session get a new description of the conversation.
-            let readable = sessions.map {
-                $0.since <= node.links.spoken ? $0 : SessionNews(.changed, in: $0.conversation, for: $0.slots)
-            }
-            node.links.send(stream: .news(readable), to: target)
-        }
+        node.onCore { $0.links.send(stream: .news(sessions), to: target) }
     }
 
     private var toldIndex: UInt64 {
@@ -78,7 +68,7 @@ extension Partition {
     /// Sends the current told index to a node, even if there is no news, so that little has to be repeated after a
     /// fault. Call this method before sending the stream's periodic status.
     func sendToldIndex(to target: NodeID) {
-        guard let stream = stream(to: target), stream.toldIndex != toldIndex, numbersNews else { return }
+        guard let stream = stream(to: target), stream.toldIndex != toldIndex else { return }
         send([], to: target)
     }
 
@@ -89,10 +79,6 @@ extension Partition {
         let accounts = inPlace(&state) { $0.accountNews(after: news.accountsIndex) }
         news.accountsIndex = inPlace(&state) { $0.appliedIndex }
         guard !accounts.isEmpty || toldIndex < news.accountsIndex else { return }
-        guard numbersNews else {
-            for person in inPlace(&output, { $0.ownSettings }) { tell([person.user], of: person) }
-            return restartNews()
-        }
         for target in node.onCore({ $0.links.nodes }) where !accounts.isEmpty && stream(to: target) != nil {
             send([], accounts: accounts, to: target)
         }
@@ -136,7 +122,7 @@ extension Partition {
     /// Repeats the news about accounts that a node may have missed before it opened its stream again. The batch is sent
     /// even if it is empty, because its position lets the node notice if the leader later forgets the stream.
     func repeatAccountNews(for request: OpenRequest, to origin: NodeID) {
-        guard let resumption = request.resumption, numbersNews, stream(to: origin) != nil else { return }
+        guard let resumption = request.resumption, stream(to: origin) != nil else { return }
         let needed = appliedTimes.index(milliseconds: resumption.neededMilliseconds, before: context.clock.now())
         let index = max(needed, resumedIndex(of: request))
         send([], accounts: inPlace(&state) { $0.accountNews(after: index) }, to: origin)
@@ -144,28 +130,5 @@ extension Partition {
 
     private func resumedIndex(of request: OpenRequest) -> UInt64 {
         zip(request.partitions, request.resumption?.toldIndexes ?? []).first { $0.0 == id }?.1 ?? 0
-    }
-
-    // MARK: Clusters whose peer protocol is older than `News.since`
-
-    /// Sends a user's new profile to the members of their most recently active conversations, except large
-    /// conversations.
-    /// - Parameter isHome: whether the user's account is in this partition, which then also tells the user's own
-    ///   devices.
-    func tellProfile(_ person: Person, isHome: Bool) {
-        guard isLeader, !subscriptions.isEmpty else { return }
-        let user = person.user
-        if isHome { tell([user], of: person) }
-        withCached(StateRequest(memberships: [user]), for: user, failed: { _ in }) { partition in
-            let shared = partition.state.conversations(of: user, limit: ReadLimits.conversations).map(\.conversation)
-            partition.withCached(StateRequest(conversations: shared), for: user, failed: { _ in }) { partition in
-                let members = shared.filter { !partition.state.isLarge($0) }.flatMap { partition.state.members(of: $0) }
-                partition.tell(Set(members).subtracting([user]).sorted(), of: person)
-            }
-        }
-    }
-
-    private func tell(_ users: [UserID], of person: Person) {
-        stream { _, _, sent in sent.tell(users, of: person) { mayDeliver(of: $0, to: $1) } }
     }
 }

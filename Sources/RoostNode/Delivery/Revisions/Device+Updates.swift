@@ -133,10 +133,3 @@ extension Device {
         if updates.takeCaughtUp(), request.speaksRoostV1 { write(CaughtUpFrame()) }
     }
 }
-
-extension SessionRequest {
-    /// The protocol features that a client can ask for when it opens a session.
-    static let offeredFeatures: [String] = [
-        "buttons", "calls", "changes", "lean", "notices", "polls", "signals", "state", "streams",
-    ]
-}

@@ -275,11 +275,9 @@ final class IncomingStreams: NodePart {
         _ given: SubscribedSession, in partitions: [PartitionID], isReopened: Bool
     ) -> SubscribedSession {
         guard let device = users.device(given.slot) else { return given }
-        let isNumbered = links.spoken >= News.since
         let answered = device.onCore { $0.partitions.answered }
         var session = given
-        session.isResumed =
-            isNumbered && isReopened && partitions.allSatisfy { answered[$0] && toldIndexes[Int($0.value)].whole > 0 }
+        session.isResumed = isReopened && partitions.allSatisfy { answered[$0] && toldIndexes[Int($0.value)].whole > 0 }
         guard device.wantsState else { return session }
         let wholeAt: UInt64 = isReopened ? partitions.map { self.wholeAt[Int($0.value)] }.min() ?? 0 : 0
         let untold = min(now - device.openedAt, now - wholeAt + Self.newsMargin) + Self.newsMargin
@@ -288,9 +286,8 @@ final class IncomingStreams: NodePart {
         return session
     }
 
-    private func resumption(of partitions: [PartitionID]) -> Resumption? {
-        guard links.spoken >= News.since else { return nil }
-        return Resumption(
+    private func resumption(of partitions: [PartitionID]) -> Resumption {
+        Resumption(
             toldIndexes: partitions.map { toldIndexes[Int($0.value)].whole },
             neededMilliseconds: (now - users.occupiedSince + Self.newsMargin) / 1_000_000)
     }

@@ -96,7 +96,7 @@ final class Switchboard: NodeFeature {
 }
 
 extension Device {
-    nonisolated var takesCalls: Bool { request.features.contains(ClientCall.feature) }
+    nonisolated var takesCalls: Bool { request.features.contains(.calls) }
     nonisolated var party: VoiceCall.Party { VoiceCall.Party(request.user, on: request.device) }
 }
 

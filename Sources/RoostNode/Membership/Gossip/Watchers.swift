@@ -100,7 +100,7 @@ final class Watchers: NodePart {
             of: second % UInt64(period) == 0 ? watch.watchedUsers : quietChecks.filter { $1 <= now }.keys.sorted())
     }
 
-    func readQuiet(of users: [UserID]) {
+    private func readQuiet(of users: [UserID]) {
         guard !users.isEmpty else { return }
         for user in users { quietChecks[user] = nil }
         for (_, some) in batches(of: users.filter(watch.isWatched)) {

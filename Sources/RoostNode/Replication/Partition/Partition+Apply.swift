@@ -72,7 +72,6 @@ extension Partition {
             streamApplied()
         }
         if !isPlanted(.footprintNotAnnounced) { tellFootprints(of: output.grownFootprints) }
-        for person in output.profiles where isLeader { node.onCore { $0.spread(person) } }
         let leads = isLeader
         for user in output.revoked { node.onCore { $0.signOut(user, everywhere: leads) } }
         for revoked in output.tokensRevoked { node.onCore { $0.revoke(revoked, everywhere: leads) } }

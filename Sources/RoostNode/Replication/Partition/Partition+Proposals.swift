@@ -160,8 +160,7 @@ extension Partition {
         let batch = proposals.takeGathered()
         guard !batch.isEmpty else { return }
         let wall = clusterTime
-        let recordsClock =
-            isAhead(hlc.last, of: wall) && node.onCore { $0.links.spoken } >= StampedCommand.clockTimeSince
+        let recordsClock = isAhead(hlc.last, of: wall)
         let payloads = batch.map { item in
             var payload = ByteBufferAllocator().buffer(capacity: item.command.readableBytes + 32)
             StampedCommand.encode(

@@ -36,7 +36,6 @@ struct ThreadLines: LineExtension {
     private func sightings(in conversation: ConversationID, of user: UserID?, from client: DataClient) async throws
         -> [UserID: [ThreadMark]]
     {
-        guard try await client.speaks(News.since) else { return [:] }
         var marks: [UserID: [ThreadMark]] = [:]
         var page: [ThreadMark] = []
         repeat {
