@@ -13,9 +13,9 @@ from team import PASSWORD, PATIENCE, Team, User, request, succeed, until
 
 
 class Company(Team):
-    def __init__(self, directory, port, count, **settings):
+    def __init__(self, directory, count, **settings):
         limits = {"calls_per_second_user": 0} | settings.pop("limits", {})
-        super().__init__(directory, port, count, limits=limits, **settings)
+        super().__init__(directory, count, limits=limits, **settings)
 
     def set_up(self):
         self.boss = self.join(succeed("POST", self.admin + "/team", {"name": "Ромашка"})["code"])

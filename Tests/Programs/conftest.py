@@ -6,7 +6,7 @@ pytest.register_assert_rewrite("company", "provider")
 
 @pytest.fixture(scope="session")
 def team(tmp_path_factory):
-    with Team(tmp_path_factory.mktemp("nodes"), 19_400, 3) as team:
+    with Team(tmp_path_factory.mktemp("nodes"), 3) as team:
         yield team
 
 

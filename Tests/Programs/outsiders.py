@@ -38,11 +38,11 @@ class Scene(Company):
     and was taken out. Since then the owner has a new profile, and a latecomer has joined. The customer knows nobody.
     """
 
-    def __init__(self, directory, port, name):
+    def __init__(self, directory, name):
         settings = settings_of(name)
         settings["security"] |= {"scrypt_log_n": 10}
         settings["limits"] = settings.get("limits", {}) | {"failed_logins_per_minute": 0}
-        super().__init__(directory, port, 1, admits_anybody=False, **settings)
+        super().__init__(directory, 1, admits_anybody=False, **settings)
         self.name = name
         self.has_team = "--team" in name
         if self.has_team:

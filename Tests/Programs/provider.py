@@ -19,7 +19,7 @@ SECRET = "s" * 32
 class SignOnCompany(Company):
     """The issuer `acme` offers single sign-on, the issuer `app` signs its own tokens, and `both` does both."""
 
-    def __init__(self, directory, port, provider_url, *, admits_everybody=True, nodes=1, hooks=(), **auth):
+    def __init__(self, directory, provider_url, *, admits_everybody=True, nodes=1, hooks=(), **auth):
         login = {"label": "Acme", "client_id": "roost", "client_secret": "secret"}
         login |= {"admit_everybody": True} if admits_everybody else {}
         issuers = [
@@ -30,7 +30,7 @@ class SignOnCompany(Company):
         # The tests try many codes that are wrong or have ended.
         limits = {"failed_logins_per_minute": 0}
         auth = {"issuers": issuers, "registration": "team"} | auth
-        super().__init__(directory, port, nodes, auth=auth, limits=limits, hooks=list(hooks))
+        super().__init__(directory, nodes, auth=auth, limits=limits, hooks=list(hooks))
 
     def sign_on(self, subject, **fields):
         """Does what a browser would do, and returns the response to the last request."""
@@ -62,17 +62,17 @@ def new_subject():
 
 
 @contextlib.contextmanager
-def sign_on_cluster(directory, port, **options):
+def sign_on_cluster(directory, **options):
     with (
         mock.patch.dict(os.environ, AUTHLIB_INSECURE_TRANSPORT="1", no_proxy="*"),
         oidc_provider_mock.run_server_in_thread() as server,
-        SignOnCompany(directory, port, f"http://127.0.0.1:{server.server_port}", **options) as company,
+        SignOnCompany(directory, f"http://127.0.0.1:{server.server_port}", **options) as company,
     ):
         yield company
 
 
 @contextlib.contextmanager
-def sign_on_company(directory, port, **options):
-    with sign_on_cluster(directory, port, **options) as company:
+def sign_on_company(directory, **options):
+    with sign_on_cluster(directory, **options) as company:
         company.set_up()
         yield company

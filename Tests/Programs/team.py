@@ -1,6 +1,7 @@
 """Real nodes and their users, by plain HTTP: ROOST=.build/release/roost python3 -m pytest Tests/Programs"""
 
 import contextlib
+import functools
 import http.client
 import json
 import subprocess
@@ -12,11 +13,13 @@ from urllib.parse import urlsplit
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "Support"))
 
-from local_cluster import ROOST, LocalCluster, authorization, local_nodes, write_cluster_json
+from local_cluster import ROOST, LocalCluster, authorization, free_ports, local_nodes, write_cluster_json
 
 REPOSITORY = Path(__file__).parents[2]
 PATIENCE = 120
 PASSWORD = "correct horse battery"
+# These ports stay reserved until the process ends, so that all files can run side by side.
+PORTS = free_ports(contextlib.ExitStack())
 
 
 def until(condition):
@@ -51,12 +54,18 @@ def succeed(*arguments, **options):
     return answer
 
 
+@functools.cache
+def node_in(directory, name):
+    """Returns a node's entry for cluster.json. A node that is started again in the same directory keeps its ports."""
+    return local_nodes([name], PORTS)[0]
+
+
 class Team(LocalCluster):
-    def __init__(self, directory, port, count, **settings):
+    def __init__(self, directory, count, **settings):
         super().__init__(directory)
-        nodes = local_nodes((f"n{n}" for n in range(count)), port)
+        nodes = [node_in(directory, f"n{n}") for n in range(count)]
         self.urls = [f"http://127.0.0.1:{node['client_port']}" for node in nodes]
-        self.admin = f"http://127.0.0.1:{port + 2}/admin"
+        self.admin = f"http://127.0.0.1:{nodes[0]['admin_port']}/admin"
         usual = {"partitions": 4, "security": {"scrypt_log_n": 10}}
         # The machine may be busy with other tests.
         usual["timing"] = {"http_timeout_ms": 30_000}

@@ -5,7 +5,6 @@ from company import Company, outcome
 from provider import SignedOn, new_subject, sign_on_cluster, sign_on_company
 from team import PASSWORD, User, request, succeed
 
-PORT = 19_606
 BOTH = "https://both.test"
 
 
@@ -22,7 +21,7 @@ def first_visits(cluster):
 
 @pytest.mark.parametrize("admits_everybody", [False, True])
 def test_a_first_sign_on_needs_a_link_while_registration_is_closed(tmp_path, admits_everybody):
-    with sign_on_cluster(tmp_path, PORT, admits_everybody=admits_everybody) as cluster:
+    with sign_on_cluster(tmp_path, admits_everybody=admits_everybody) as cluster:
         closed = ["ok"] * 3 if admits_everybody else ["invite_required", "invite_required", "ok"]
         assert first_visits(cluster) == closed
         cluster.set_up()
@@ -43,7 +42,7 @@ def test_a_first_sign_on_needs_a_link_while_registration_is_closed(tmp_path, adm
 
 
 def test_the_setup_link_makes_an_admin_of_somebody_who_has_an_account(tmp_path):
-    with sign_on_cluster(tmp_path, PORT) as cluster:
+    with sign_on_cluster(tmp_path) as cluster:
 
         def new_link():
             return succeed("POST", cluster.admin + "/team", {"name": "Acme"})["code"]
@@ -72,7 +71,7 @@ def test_the_setup_link_makes_an_admin_of_somebody_who_has_an_account(tmp_path):
 
 @pytest.mark.parametrize("was_disabled", [False, True])
 def test_a_linked_identity_keeps_one_account(tmp_path, was_disabled):
-    with sign_on_company(tmp_path, PORT) as company:
+    with sign_on_company(tmp_path) as company:
         una = company.hire()
         second = SignedOn(company, company.sign_on("una")[1])
         company.set(second, disabled=was_disabled)
@@ -89,7 +88,7 @@ def test_a_linked_identity_keeps_one_account(tmp_path, was_disabled):
 
 
 def test_a_cluster_without_accounts_says_so(tmp_path):
-    with Company(tmp_path, PORT, 1, admits_anybody=False) as company:
+    with Company(tmp_path, 1, admits_anybody=False) as company:
         assert (ways(company)["registration"], ways(company)["needs_setup"]) == ("closed", True)
         company.set_up()
         assert "needs_setup" not in ways(company)
@@ -115,7 +114,7 @@ def test_the_back_end_does_not_get_a_name_that_somebody_has_registered(team):
 )
 def test_which_pages_may_register(tmp_path, allowed, statuses):
     security = {"scrypt_log_n": 10} | ({"allowed_origins": allowed} if allowed else {})
-    with Company(tmp_path, PORT, 1, security=security) as company:
+    with Company(tmp_path, 1, security=security) as company:
         url = company.urls[0]
 
         def register(name, origin, **headers):

@@ -29,7 +29,7 @@ def test_a_block_reaches_the_conversation_that_is_created_after_it(tmp_path):
         threading.Thread(target=server.serve_forever, args=[0.05], daemon=True).start()
         hook = {"url": f"http://127.0.0.1:{server.server_port}", "secret": "whsec_" + "test" * 8}
         settings = {"before_send": hook | {"allow_private": True, "timeout_ms": 10_000}}
-        with Team(tmp_path, 19_490, 1, limits={"messages_per_second_user": 0}, **settings) as team:
+        with Team(tmp_path, 1, limits={"messages_per_second_user": 0}, **settings) as team:
             stranger = team.user("Stranger")
             ann = team.user("Анна")
             server.meanwhile = lambda: ann.call("PUT", f"/blocks/{stranger.id}")
@@ -45,7 +45,7 @@ def test_a_block_reaches_the_conversation_that_is_created_after_it(tmp_path):
 
 
 def test_a_block_updates_more_conversations_than_one_turn_begins(tmp_path):
-    with Company(tmp_path, 19_490, 1, limits={"messages_per_second_user": 0}) as company:
+    with Company(tmp_path, 1, limits={"messages_per_second_user": 0}) as company:
         ann = company.user("Анна")
         bob = company.user("Bob")
         groups = {ann.group(f"group {number}", bob) for number in range(200)}

@@ -107,7 +107,7 @@ def test_an_export_keeps_a_decision_and_nothing_of_a_deleted_question(team, ann,
     me = asyncio.run(decide())
     (tmp_path / "export").write_text(team.run("export", "--passwords"))
     assert "erased-label" not in (tmp_path / "export").read_text()
-    with Team(tmp_path, 19_416, 1) as other:
+    with Team(tmp_path, 1) as other:
         other.run("import", tmp_path / "export")
         moved = User(other, bob.username)
         assert moved.messages(group)[0]["buttons"] == ann.messages(group)[0]["buttons"]

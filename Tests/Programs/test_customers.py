@@ -14,7 +14,7 @@ from test_mcp import Agent
 
 @pytest.fixture(scope="module")
 def shop(tmp_path_factory):
-    with sign_on_cluster(tmp_path_factory.mktemp("shop"), 19_650) as shop:
+    with sign_on_cluster(tmp_path_factory.mktemp("shop")) as shop:
         yield shop
 
 
@@ -152,7 +152,7 @@ def test_a_session_follows_its_newest_token(shop):
 
 @pytest.mark.parametrize("auth", [{"find_strangers": True}, {"list_people": True}, {}])
 def test_two_settings_and_a_team_lift_the_rule(tmp_path, auth):
-    with Company(tmp_path, 19_653, 1, auth=auth) as company:
+    with Company(tmp_path, 1, auth=auth) as company:
         if not auth:
             company.set_up()
         assert reaches(new_user(company), new_user(company)) is True

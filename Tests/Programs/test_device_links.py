@@ -72,7 +72,7 @@ def add_factor(user):
 @pytest.fixture(scope="module")
 def acme(tmp_path_factory):
     limits = {"failed_logins_per_minute": 0, "max_devices_per_user": 4}
-    with Company(tmp_path_factory.mktemp("nodes"), 19_740, 3, limits=limits) as company:
+    with Company(tmp_path_factory.mktemp("nodes"), 3, limits=limits) as company:
         company.set_up()
         yield company
 
@@ -213,7 +213,7 @@ def test_api_keys_and_agents_cannot_link(acme, ann):
 
 
 def test_what_a_single_sign_on_links_works_only_until_it_ends(tmp_path):
-    with sign_on_company(tmp_path, 19_750) as acme:
+    with sign_on_company(tmp_path) as acme:
         login = acme.sign_on(new_subject())[1]
         user = SignedOn(acme, login)
         tablet = link(link(user), "tablet")
@@ -261,7 +261,7 @@ def test_at_the_limit_the_device_that_was_away_longest_makes_room(ann):
 
 def test_wrong_codes_are_limited_and_origins_outlast_a_restore(tmp_path):
     limits = {"failed_logins_per_minute": 2}
-    with Company(tmp_path, 19_753, 1, limits=limits, timing={"http_timeout_ms": 10_000}) as acme:
+    with Company(tmp_path, 1, limits=limits, timing={"http_timeout_ms": 10_000}) as acme:
         ann = acme.user("Ann")
         link(sign_in(ann, "laptop"))
         approved = Link(ann)
@@ -282,8 +282,15 @@ def test_wrong_codes_are_limited_and_origins_outlast_a_restore(tmp_path):
 def test_roost_login_with_a_link(acme, ann, tmp_path, decision):
     def roost(*arguments):
         return subprocess.run(
-            [ROOST, *arguments, "--server", acme.urls[1]], cwd=tmp_path, stdin=subprocess.DEVNULL, capture_output=True,
-            text=True, timeout=PATIENCE, env=os.environ | {"XDG_CONFIG_HOME": str(tmp_path)}, check=False)
+            [ROOST, *arguments, "--server", acme.urls[1]],
+            cwd=tmp_path,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            timeout=PATIENCE,
+            env=os.environ | {"XDG_CONFIG_HOME": str(tmp_path)},
+            check=False,
+        )
 
     made = Link(ann)
     assert roost("login").returncode == roost("login", "--link", made.made["code"], "--username", "x").returncode == 64

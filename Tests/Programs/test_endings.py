@@ -11,8 +11,6 @@ from receiver import webhook_receiver
 from team import PASSWORD, REPOSITORY, User, request, succeed, until
 from test_device_links import add_factor
 
-PORT = 19_790
-
 
 def documented_table():
     """Returns the cells by column and row."""
@@ -131,7 +129,7 @@ def acme(tmp_path_factory):
     with webhook_receiver() as (url, bodies):
         hook = {"url": url, "secret": "whsec_" + "A" * 32, "allow_private": True, "events": ["push.*"]}
         options = {"nodes": 3, "hooks": [hook], "admits_everybody": False}
-        with sign_on_company(tmp_path_factory.mktemp("nodes"), PORT, **options) as company:
+        with sign_on_company(tmp_path_factory.mktemp("nodes"), **options) as company:
             company.pushes = bodies
             company.colleague = company.hire()
             yield company

@@ -105,7 +105,7 @@ def limits() -> dict[str, list[int]]:
 
 @pytest.fixture(scope="module")
 def scene(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Scene]:
-    with Company(tmp_path_factory.mktemp("node"), 19_413, 1) as company:
+    with Company(tmp_path_factory.mktemp("node"), 1) as company:
         yield Scene(company)
 
 

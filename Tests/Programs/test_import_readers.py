@@ -13,7 +13,7 @@ START = 1_600_000_000
 
 @pytest.fixture(scope="module")
 def team(tmp_path_factory):
-    with Team(tmp_path_factory.mktemp("readers"), 19_760, 1) as started:
+    with Team(tmp_path_factory.mktemp("readers"), 1) as started:
         yield started
 
 
@@ -193,7 +193,7 @@ def test_a_later_file_is_not_trusted_with_an_imported_account_that_is_in_use(tea
 
 def test_a_user_moves_to_another_name_with_all_that_is_theirs(team, tmp_path):
     stranger = team.user("Another", "алекс")
-    with Team(tmp_path, 19_763, 1) as old:
+    with Team(tmp_path, 1) as old:
         alex, kim = old.user("Alex", "Алекс"), old.user("Kim")
         group = alex.group("Club", kim)
         direct = kim.call("POST", "/conversations", {"type": "direct", "user_ids": [alex.id]})["id"]

@@ -143,7 +143,7 @@ def test_it_outlasts_its_makers_membership_until_it_is_ended(team, ann, bob, gro
 
 
 def test_a_flood_gets_503_and_leaves_others_alone(tmp_path):
-    with Team(tmp_path, 19_410, 1, limits={"calls_per_second_user": 2}) as team:
+    with Team(tmp_path, 1, limits={"calls_per_second_user": 2}) as team:
         ann = team.user("Ann")
         path = f"/conversations/{ann.group('ops')}/incoming-hooks"
         loud, calm = (ann.call("POST", path, {"name": name})["url"] for name in "ab")

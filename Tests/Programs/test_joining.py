@@ -175,7 +175,7 @@ def make_and_delete(acme, name, **fields):
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory):
-    with sign_on_company(tmp_path_factory.mktemp("node"), 19_643) as company:
+    with sign_on_company(tmp_path_factory.mktemp("node")) as company:
         company.key = succeed("POST", company.admin + "/apikeys", {"name": "admins-too", "scope": "admin"})["key"]
         company.lobby = company.boss.group("lobby")
         company.boss.call("PUT", "/team", {"default_groups": [company.lobby]})

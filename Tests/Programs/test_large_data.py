@@ -22,10 +22,7 @@ def import_records(team, records, *options):
 
 def group_records(name, usernames, **fields):
     group = str(uuid.uuid4())
-    members = [
-        {"record": "member", "conversation_id": group, "user_id": each}
-        for each in usernames
-    ]
+    members = [{"record": "member", "conversation_id": group, "user_id": each} for each in usernames]
     return group, [
         {
             "record": "conversation",
@@ -75,7 +72,7 @@ def test_the_largest_records_come_through_an_export_and_an_import(tmp_path):
         "x" * 150_000,
         "last",
     ]
-    with Team(old, 19_470, 1, limits=GENEROUS | UNLIMITED_RATES) as team:
+    with Team(old, 1, limits=GENEROUS | UNLIMITED_RATES) as team:
         ann = team.user("Анна")
         chat = ann.group("運用", team.user("Bob"))
         for content in contents:
@@ -110,21 +107,17 @@ def test_the_largest_records_come_through_an_export_and_an_import(tmp_path):
         exported = team.run("export", "--passwords")
 
     (new / "all.jsonl").write_text(exported)
-    with Team(
-        new, 19_470, 1, limits={"max_http_body": 1_024, "max_members": 2}
-    ) as team:
+    with Team(new, 1, limits={"max_http_body": 1_024, "max_members": 2}) as team:
         team.run("import", "all.jsonl")
         assert comparable(team.run("export", "--passwords")) == comparable(exported)
 
-    with Team(new, 19_470, 1) as team:
+    with Team(new, 1) as team:
         # A page of history does not end before a message that is larger than this cluster allows.
-        assert [
-            message["content"] for message in User(team, ann.username).messages(chat)
-        ] == contents
+        assert [message["content"] for message in User(team, ann.username).messages(chat)] == contents
 
 
 def test_many_small_groups_take_few_requests(tmp_path):
-    with Team(tmp_path, 19_470, 1) as team:
+    with Team(tmp_path, 1) as team:
         names = [f"group {number:03}" for number in range(300)]
         records = [{"record": "user", "username": "ann"}]
         for name in names:
@@ -141,17 +134,12 @@ def test_many_small_groups_take_few_requests(tmp_path):
         import_records(team, records)
 
     # The audit log of a node that has just started shows every read of the export.
-    with Team(tmp_path, 19_470, 1) as team:
+    with Team(tmp_path, 1) as team:
         lines = [json.loads(line) for line in team.run("export").splitlines()]
-        assert (
-            sorted(line["content"] for line in lines if line["record"] == "message")
-            == names
-        )
+        assert sorted(line["content"] for line in lines if line["record"] == "message") == names
         until(lambda: "/admin/data/losses" in (tmp_path / "log").read_text())
         assert 0 < (tmp_path / "log").read_text().count("/admin/data/read") < 100
 
         page = succeed("GET", team.admin + "/conversations?limit=250")
         assert [group["name"] for group in page["conversations"]] == names[:250]
-        assert [
-            line.split(None, 4)[4] for line in team.run("groups").splitlines()[1:]
-        ] == names
+        assert [line.split(None, 4)[4] for line in team.run("groups").splitlines()[1:]] == names

@@ -11,13 +11,12 @@ import pytest
 from company import Company, assert_becomes, exchange, frame, groups_of, outcome, schedule
 from team import PASSWORD, ROOST, Team, User, request, succeed, until
 
-PORT = 19_646
 NOTHING = {"groups": 0, "owned": 0, "hooks": 0, "invites": 0, "sign_up_links": 0, "scheduled": 0}
 
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory):
-    with Company(tmp_path_factory.mktemp("node"), PORT, 1) as company:
+    with Company(tmp_path_factory.mktemp("node"), 1) as company:
         company.set_up()
         yield company
 
@@ -131,7 +130,7 @@ def test_messages_can_be_removed_after_their_account_was_deleted_without_them(ac
 
 
 def test_the_command_needs_no_team(tmp_path):
-    with Team(tmp_path, PORT + 3, 1) as team:
+    with Team(tmp_path, 1) as team:
         ann = team.user("Ann")
         hook, _ = equip(ann, create(ann, team.user("Bob")))
         words = "users", "remove", "--username", ann.username
@@ -146,7 +145,7 @@ def test_the_command_needs_no_team(tmp_path):
 
 def test_a_removal_finishes_although_all_nodes_are_killed(tmp_path):
     # With one copy, a frozen node holds the removal up, so the nodes are certain to die in the middle of it.
-    with Company(tmp_path, PORT + 6, 3, replication=1, partitions=8) as acme:
+    with Company(tmp_path, 3, replication=1, partitions=8) as acme:
         acme.set_up()
         ann, bob = acme.hire(), acme.hire()
         admins = {each["id"]: f"http://127.0.0.1:{each['admin_port']}/admin" for each in acme.nodes}
@@ -250,7 +249,7 @@ def test_a_removal_and_a_named_owner_move_to_another_cluster(tmp_path):
     old, new = tmp_path / "old", tmp_path / "new"
     for directory in old, new:
         directory.mkdir()
-    with Company(old, PORT + 3, 1) as acme:
+    with Company(old, 1) as acme:
         acme.set_up()
         boss, ann, bob = acme.boss, acme.hire(), acme.hire()
         named, unnamed = create(bob, ann, type="channel"), create(bob, boss)
@@ -259,7 +258,7 @@ def test_a_removal_and_a_named_owner_move_to_another_cluster(tmp_path):
         assert name_owner(boss, named, ann.id) == "ok"
         settings = boss.call("PUT", "/team", {"sign_on_needs_invite": True})
         exported = acme.run("export", "--passwords")
-    with Company(new, PORT + 3, 1) as acme:
+    with Company(new, 1) as acme:
         subprocess.run([ROOST, "import", "-"], input=exported, cwd=new, text=True, check=True)
         acme.boss = User(acme, boss.username)
         assert acme.boss.call("GET", "/team") == settings

@@ -42,7 +42,7 @@ INCIDENTAL = {"code", "url", "expires_at", "created_at", "last_online", "revisio
 @pytest.fixture(scope="module")
 def team(tmp_path_factory):
     settings = {"auth": {"issuers": [ISSUER]}, "limits": {"calls_per_second_user": 0}}
-    with Team(tmp_path_factory.mktemp("names"), 19_440, 1, **settings) as team:
+    with Team(tmp_path_factory.mktemp("names"), 1, **settings) as team:
         boss = team.user("Boss")
         succeed("POST", team.admin + "/team", {"name": "Acme", "username": boss.username})
         team.boss = type(boss)(team, boss.username)

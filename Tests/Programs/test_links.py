@@ -10,7 +10,7 @@ ISSUER = {"name": "acme", "issuer": "https://id.acme.example/", "audience": "roo
 
 @pytest.fixture(scope="module")
 def team(tmp_path_factory):
-    with Team(tmp_path_factory.mktemp("links"), 19_419, 1, auth={"issuers": [ISSUER]}) as team:
+    with Team(tmp_path_factory.mktemp("links"), 1, auth={"issuers": [ISSUER]}) as team:
         yield team
 
 
@@ -102,7 +102,7 @@ def test_the_groups_of_an_account_that_was_disabled_before_stay(team):
 
 
 def test_a_linked_guest_gets_no_role(tmp_path):
-    with Team(tmp_path, 19_710, 1, auth={"issuers": [ISSUER]}) as team:
+    with Team(tmp_path, 1, auth={"issuers": [ISSUER]}) as team:
         ann, gus, own = team.user("Ann"), team.user("Gus"), signed_on(team, "acme:gus")
         groups = [own("POST", "/conversations", {"type": "group", "user_ids": ids})["id"] for ids in ([ann.id], [])]
         team.run("team", "setup", "--name", "Acme", "--username", ann.username)

@@ -19,9 +19,8 @@ from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 from outsiders import UPGRADE
 from provider import SECRET, SignOnCompany, new_subject
 from proxies import NAMES, proxy
-from team import PASSWORD, PATIENCE, REPOSITORY, request, succeed, until
+from team import PASSWORD, PATIENCE, REPOSITORY, node_in, request, succeed, until
 
-NODE_PORT = 19_880
 PROXY_PORT = 19_883
 # Nothing listens here, so pushes and webhooks fail, and the node logs that.
 CLOSED = "127.0.0.1:19885"
@@ -39,7 +38,7 @@ class Site(SignOnCompany):
     def __init__(self, directory, provider_url):
         self.secrets = {PASSWORD: "password", SECRET: "issuer's secret"}
         self.dashboard_log = ""
-        super().__init__(directory, NODE_PORT, provider_url, admits_everybody=False)
+        super().__init__(directory, provider_url, admits_everybody=False)
         self.keep("API key", self.key)
         self.key = self.call("POST /admin/apikeys", {"name": "shop", "scope": "admin"})["key"]
 
@@ -282,7 +281,7 @@ def test_no_log_has_a_secret(name, tmp_path):
     with (
         mock.patch.dict(os.environ, AUTHLIB_INSECURE_TRANSPORT="1"),
         oidc_provider_mock.run_server_in_thread() as provider,
-        proxy(name, tmp_path, PROXY_PORT, NODE_PORT),
+        proxy(name, tmp_path, PROXY_PORT, node_in(tmp_path, "n0")["client_port"]),
         Site(tmp_path, f"http://127.0.0.1:{provider.server_port}") as site,
     ):
         visit = Visit(site)

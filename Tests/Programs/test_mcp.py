@@ -184,6 +184,6 @@ def test_the_rules_of_the_transport(team, ann):
 
 
 def test_an_operator_turns_it_off(tmp_path):
-    with Team(tmp_path, 19_413, 1, mcp={"enabled": False}) as team:
+    with Team(tmp_path, 1, mcp={"enabled": False}) as team:
         assert team.user("Ann").attempt("POST", "/me/tokens", {"name": "a"})[1]["code"] == "mcp_off"
         assert request("POST", team.urls[0] + "/mcp", PING)[1]["code"] == "mcp_off"

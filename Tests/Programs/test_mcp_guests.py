@@ -11,7 +11,7 @@ from test_mcp import Agent
 
 @pytest.fixture(scope="module")
 def team(tmp_path_factory):
-    with Company(tmp_path_factory.mktemp("guests"), 19_443, 1) as company:
+    with Company(tmp_path_factory.mktemp("guests"), 1) as company:
         company.set_up()
         yield company
 

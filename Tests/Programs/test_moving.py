@@ -18,7 +18,7 @@ def upload(user, content):
 
 
 def test_ones_own_messages_above_the_read_mark_are_not_unread_after_an_import(tmp_path):
-    with Team(tmp_path, 19_470, 1) as team:
+    with Team(tmp_path, 1) as team:
         ann, bob, group = team.user("Анна"), team.user("Bob"), str(uuid.uuid4())
         message = {"record": "message", "conversation_id": group, "content": "hi", "sent_at": 1_500_000_000}
         records = [{"record": "user", "username": each.username} for each in (ann, bob)]
@@ -35,7 +35,7 @@ def test_an_import_carries_them_and_a_restore_ends_the_tokens(tmp_path):
     old, new = tmp_path / "old", tmp_path / "new"
     for directory in old, new:
         directory.mkdir()
-    with Team(old, 19_470, 1) as team:
+    with Team(old, 1) as team:
         ann, bob = team.user("Анна"), team.user("Bob")
         group = ann.group("運用", bob)
         hooks = f"/conversations/{group}/incoming-hooks"
@@ -54,7 +54,7 @@ def test_an_import_carries_them_and_a_restore_ends_the_tokens(tmp_path):
         posted = request("POST", team.urls[0] + urlsplit(hook["url"]).path, {"text": "down"})
         return posted[0], request("POST", team.urls[0] + "/mcp", PING, token)[0]
 
-    with Team(new, 19_470, 1, partitions=3) as team:
+    with Team(new, 1, partitions=3) as team:
         team.run("import", "all.jsonl", "--files", "files")
         ann, bob = User(team, ann.username), User(team, bob.username)
         assert statuses(team) == (200, 200) and ann.call("GET", hooks) == listed
@@ -68,5 +68,5 @@ def test_an_import_carries_them_and_a_restore_ends_the_tokens(tmp_path):
     shutil.rmtree(old / "n0")
     said = subprocess.check_output([ROOST, "restore", "--take-over", "--from", "backups"], cwd=old, text=True)
     assert f'hook {hook["id"]} in "運用"' in said
-    with Team(old, 19_470, 1) as team:
+    with Team(old, 1) as team:
         assert statuses(team) == (200, 401)

@@ -45,7 +45,7 @@ def mode_after(tmp_path_factory):
         assert file.read_text()
         return file.stat().st_mode & 0o777
 
-    with Team(directory, 19_886, 1) as team:
+    with Team(directory, 1) as team:
         team.user("Ann", "ann")
         yield run
 

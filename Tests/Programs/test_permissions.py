@@ -98,7 +98,7 @@ def operations():
 @pytest.fixture(scope="module", params=["without a team", "with a team"])
 def cast(request, tmp_path_factory):
     """Everybody is outside of the owner's private group."""
-    with Company(tmp_path_factory.mktemp("node"), 19_600, 1) as company:
+    with Company(tmp_path_factory.mktemp("node"), 1) as company:
         owner, people = company.user("owner"), {role: company.user(role) for role in ("member", "admin")}
         succeed("PUT", f"{company.admin}/users/{people['admin'].id}/role", {"role": "admin"})
         people["admin"] = User(company, people["admin"].username)
@@ -200,7 +200,7 @@ PEOPLE = {"owner", "hermit", "latecomer", "support", "bot"}
 
 @pytest.fixture(scope="module", params=NAMES)
 def scene(request, tmp_path_factory):
-    with Scene(tmp_path_factory.mktemp("node"), 19_603, request.param) as scene:
+    with Scene(tmp_path_factory.mktemp("node"), request.param) as scene:
         yield scene
 
 

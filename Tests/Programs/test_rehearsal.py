@@ -12,7 +12,6 @@ from company import outcome, session_of
 from receiver import webhook_receiver
 from team import PASSWORD, PATIENCE, REPOSITORY, ROOST, Team, User, request, succeed, until
 
-PORT = 19_520
 # A new way to reach other servers must be stopped during a rehearsal, or be harmless to the live cluster.
 OUTBOUND = {
     "RoostFiles": "it only reads the bucket, which BackupTests.swift checks",
@@ -59,18 +58,18 @@ def subscribe(user):
 
 @pytest.mark.parametrize("count", [1, 3])
 def test_a_cluster_that_has_lost_its_data_cannot_push_out_the_real_backups(tmp_path, count):
-    with Team(tmp_path, PORT, count) as team:
+    with Team(tmp_path, count) as team:
         ann = team.user("Анна")
         team.run("backup", "--to", "nightly", "--keep", "1")
     for node in team.nodes:
         shutil.rmtree(tmp_path / node["data_dir"])
-    with Team(tmp_path, PORT, count) as empty:
+    with Team(tmp_path, count) as empty:
         status, said = fail(empty, "backup", "--to", "nightly", "--keep", "1")
         assert status == 73 and re.search(r"roost restore --from \S*nightly", said)
     for node in team.nodes:
         shutil.rmtree(tmp_path / node["data_dir"])
     team.run("restore", "--from", "nightly", "--take-over")
-    with Team(tmp_path, PORT, count) as restored:
+    with Team(tmp_path, count) as restored:
         assert User(restored, ann.username).id == ann.id
         assert "older backups removed: 1" in restored.run("backup", "--to", "nightly", "--keep", "1")
         assert "not a rehearsal" in restored.run("take-over")
@@ -88,7 +87,7 @@ def test_a_restored_cluster_is_a_rehearsal_until_it_takes_over(tmp_path, count):
         def arrived(text):
             return {kind for kind in ("message.created", "push.") for body in bodies if kind in body and text in body}
 
-        with Team(tmp_path / "live", PORT, 1, **settings) as live:
+        with Team(tmp_path / "live", 1, **settings) as live:
             ann, bob, eve = live.user("Анна"), live.user("Bob"), live.user("Eve")
             group = ann.group("運用", bob)
             hooks = [ann.call("POST", f"/conversations/{group}/incoming-hooks", {"name": each}) for each in "AB"]
@@ -97,13 +96,13 @@ def test_a_restored_cluster_is_a_rehearsal_until_it_takes_over(tmp_path, count):
             live.run("backup", "--to", backups)
 
             # The first start only writes the copy's cluster.json.
-            Team(tmp_path / "copy", PORT + 10, count, **settings).close()
+            Team(tmp_path / "copy", count, **settings).close()
             for folder in (tmp_path / "copy").glob("n?"):
                 shutil.rmtree(folder)
             said = subprocess.check_output([ROOST, "restore", "--from", backups], cwd=tmp_path / "copy", text=True)
             assert "rehearsal" in said and "roost take-over" in said
 
-            with Team(tmp_path / "copy", PORT + 10, count, **settings) as copy:
+            with Team(tmp_path / "copy", count, **settings) as copy:
                 stranger = User(copy, eve.username)
 
                 def statuses(index):
@@ -143,7 +142,7 @@ def test_a_restored_cluster_is_a_rehearsal_until_it_takes_over(tmp_path, count):
                 assert "full" in copy.run("backup", "--to", backups)
             assert fail(live, "backup", "--to", backups)[0] == 73
 
-        with Team(tmp_path / "copy", PORT + 10, count, **settings) as copy:
+        with Team(tmp_path / "copy", count, **settings) as copy:
             assert statuses(0) == [200] * 3
 
 
@@ -151,7 +150,7 @@ def test_neither_of_two_restores_takes_over_while_the_other_runs(tmp_path):
     def has_met_another_cluster(view):
         return view["refused"] or view["problems"]
 
-    with Team(tmp_path, PORT, 2) as team:
+    with Team(tmp_path, 2) as team:
         team.run("backup", "--to", "backups")
     for name in "n0", "n1":
         shutil.rmtree(tmp_path / name)
@@ -169,7 +168,7 @@ def test_neither_of_two_restores_takes_over_while_the_other_runs(tmp_path):
 
 
 def test_the_links_of_many_groups_are_listed_once_each(tmp_path):
-    with Team(tmp_path, PORT, 1, limits={"calls_per_second_user": 0}, partitions=2) as team:
+    with Team(tmp_path, 1, limits={"calls_per_second_user": 0}, partitions=2) as team:
         ann = team.user("Анна")
         made = [ann.call("POST", f"/conversations/{ann.group(str(n))}/invites", {})["id"] for n in range(250)]
         listed, cursor = [], ""

@@ -46,7 +46,7 @@ def team(tmp_path_factory, moderator):
         "limits": {"calls_per_second_user": 0},
         "files": {"unused_seconds": 3, "sweep_seconds": 1},
     }
-    with Team(tmp_path_factory.mktemp("node"), 19_480, 1, **settings) as team:
+    with Team(tmp_path_factory.mktemp("node"), 1, **settings) as team:
         yield team
 
 
@@ -155,7 +155,7 @@ def test_an_import_carries_waiting_messages_and_levels(team, ann, bob, group, tm
     for place, level in levels.items():
         ann.call("PUT", place, {"notify": level})
     (tmp_path / "all.jsonl").write_text(team.run("export", "--passwords", "--files", tmp_path / "files"))
-    with Team(tmp_path, 19_483, 1, partitions=3) as other:
+    with Team(tmp_path, 1, partitions=3) as other:
         other.run("import", "all.jsonl", "--files", "files")
         ann, bob = User(other, ann.username), User(other, bob.username)
         assert {place: ann.call("GET", place)["notify"] for place in levels} == levels
@@ -178,7 +178,7 @@ def test_saved_messages_and_reminders_follow_the_new_seqs_of_an_import(team, ann
         ann.send(notes, **each)
     ann.call("PUT", new_path(notes), after(DAY, **note(root)))
     (tmp_path / "all.jsonl").write_text(team.run("export", "--passwords"))
-    with Team(tmp_path, 19_483, 1) as other:
+    with Team(tmp_path, 1) as other:
         for _ in range(2):
             other.run("import", "all.jsonl")
         ann = User(other, ann.username)

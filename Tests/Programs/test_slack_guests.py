@@ -35,7 +35,7 @@ def owners(team):
 
 
 def test_a_guest_stays_a_guest_and_owns_nothing_and_an_existing_account_stays_as_it_is(tmp_path):
-    with Team(tmp_path, 19_446, 1) as team:
+    with Team(tmp_path, 1) as team:
         team.user("Ida", "ida")
         said = import_slack(team, ["U1", "U2", "U3"])
         assert "slack-u1 (placeholder, guest)" in said and "whose new accounts are guests: 1" in said
@@ -46,7 +46,7 @@ def test_a_guest_stays_a_guest_and_owns_nothing_and_an_existing_account_stays_as
 
 
 def test_no_guest_inherits_a_group_whose_owner_a_newer_export_removes(tmp_path):
-    with Team(tmp_path, 19_446, 1) as team:
+    with Team(tmp_path, 1) as team:
         import_slack(team, ["U1", "U2", "U3", "U4"])
         import_slack(team, ["U1", "U3", "U4"], day=2)
         assert owners(team) == ["slack-u3"]

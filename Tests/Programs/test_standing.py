@@ -214,7 +214,7 @@ def methods(kind, prefix):
 
 @pytest.fixture(scope="module")
 def acme(tmp_path_factory):
-    with sign_on_company(tmp_path_factory.mktemp("node"), 19_640) as company:
+    with sign_on_company(tmp_path_factory.mktemp("node")) as company:
         company.defaults = [company.boss.group(name) for name in ("lobby", "lunch")]
         company.boss.call("PUT", "/team", {"default_groups": company.defaults, "members_invite": True})
         # A bot joins no default group, so it shares no group with anybody.

@@ -13,13 +13,11 @@ import uuid
 import pytest
 from team import PASSWORD, PATIENCE, ROOST, Team, User, request, succeed, until
 
-PORT = 19_700
-
 
 @pytest.fixture
 def team(tmp_path, monkeypatch):
     monkeypatch.setenv("XDG_CONFIG_HOME", str(tmp_path / "home"))
-    with Team(tmp_path, PORT, 1) as team:
+    with Team(tmp_path, 1) as team:
         yield team
 
 
@@ -153,7 +151,7 @@ def test_a_restore_ends_reset_links_and_all_that_create_an_account(team, ann, bo
     said = restore(team)
     assert "links that have ended: 5" in said and "recovery codes" not in said
     assert "these API keys work" in said and '"tests"' in said and "invite links of groups" in said
-    with Team(team.directory, PORT, 1) as restored:
+    with Team(team.directory, 1) as restored:
         assert post(restored, "register", username="boss", invite=setup) == 404
         assert [post(restored, "password-reset", code=code) for code in resets] == [404, 404]
         for invite in invites:
@@ -191,7 +189,7 @@ def test_a_team_moves_to_another_cluster(team, ann, bob, group):
     exported = team.run("export", "--passwords")
     assert gone not in exported and '"totp"' not in team.run("export")
     (directory := team.directory / "new").mkdir()
-    with Team(directory, PORT + 3, 1) as new:
+    with Team(directory, 1) as new:
         run(directory, "import", "-", given=exported)
         ann = User(new, ann.username)
         assert ann.call("GET", "/team") == settings

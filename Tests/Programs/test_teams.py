@@ -14,7 +14,7 @@ from test_mcp import Agent, assert_shut_out, attach
 
 @pytest.fixture(scope="module")
 def nodes(tmp_path_factory):
-    with Company(tmp_path_factory.mktemp("nodes"), 19_610, 3) as company:
+    with Company(tmp_path_factory.mktemp("nodes"), 3) as company:
         company.set_up()
         yield company
 
