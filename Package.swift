@@ -44,6 +44,9 @@ let heap: Target.Dependency = .product(name: "HeapModule", package: "swift-colle
 let nioTLS: Target.Dependency = .product(name: "NIOTLS", package: "swift-nio")
 let arguments: Target.Dependency = .product(name: "ArgumentParser", package: "swift-argument-parser")
 let histogram: Target.Dependency = .product(name: "Histogram", package: "hdrhistogram-swift")
+let subprocess: Target.Dependency = .product(name: "Subprocess", package: "swift-subprocess")
+let systemPackage: Target.Dependency = .product(name: "SystemPackage", package: "swift-system")
+let jwtKit: Target.Dependency = .product(name: "JWTKit", package: "jwt-kit")
 let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
 /// Apple's platforms have no OpenSSL: see docs/internals/decisions/0035-openssl.md.
 let linuxTLS: Target.Dependency = .targetItem(name: "RoostTLS", condition: .when(platforms: [.linux]))
@@ -81,6 +84,7 @@ let package = Package(
         .package(url: "https://github.com/apple/swift-crypto", from: "4.5.2"),
         .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
         .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.2"),
+        .package(url: "https://github.com/apple/swift-system.git", from: "1.5.0"),
         .package(url: "https://github.com/groue/GRDB.swift", from: "7.10.0"),
         .package(url: "https://github.com/vapor/jwt-kit", from: "5.7.1"),
         .package(url: "https://github.com/HdrHistogram/hdrhistogram-swift", from: "0.2.0"),
@@ -127,7 +131,7 @@ let package = Package(
                 "RoostTLS", "RoostHTTP", nioCore, nioPosix, nioHTTP1, nioConcurrency, nioTLS, logging, crypto,
                 cryptoExtras,
                 .product(name: "X509", package: "swift-certificates"),
-                .product(name: "SwiftASN1", package: "swift-asn1"), .product(name: "JWTKit", package: "jwt-kit"),
+                .product(name: "SwiftASN1", package: "swift-asn1"), jwtKit,
             ], swiftSettings: optimised),
         .target(
             name: "RoostFiles",
@@ -139,7 +143,7 @@ let package = Package(
             name: "RoostPush",
             dependencies: [
                 "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostNode", "RoostServer", "RoostHTTP",
-                nioCore, nioHTTP1, nioConcurrency, nioTLS, logging, crypto, cryptoExtras,
+                nioCore, nioHTTP1, nioConcurrency, nioTLS, logging, crypto, jwtKit,
                 .product(name: "NIOHTTP2", package: "swift-nio-http2"),
                 .product(name: "NIOHPACK", package: "swift-nio-http2"),
             ], swiftSettings: optimised),
@@ -199,8 +203,7 @@ let package = Package(
             dependencies: [
                 "RoostImport", "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostNode", "RoostHTTP",
                 "RoostServer", "RoostFiles", "RoostPush", "RoostVoiceCalls", "RoostRoutes", "RoostOperations",
-                "RoostClient", nioCore, nioPosix, logging, arguments,
-                .product(name: "Subprocess", package: "swift-subprocess"),
+                "RoostClient", nioCore, nioPosix, logging, arguments, subprocess, systemPackage,
             ], swiftSettings: unoptimised),
         .executableTarget(name: "RoostMain", dependencies: ["RoostCLI", "CAllocator"], swiftSettings: unoptimised),
         .executableTarget(
@@ -208,6 +211,7 @@ let package = Package(
             dependencies: [
                 "RoostModel", "RoostProtocol", "RoostCore", "RoostNode", "RoostHTTP", "RoostServer", "RoostOperations",
                 "RoostSimulation", "RoostClient", "RoostCLI", "CAllocator", nioCore, nioPosix, arguments, histogram,
+                subprocess, systemPackage,
             ], swiftSettings: unoptimised),
         .target(name: "RoostTesting", path: "Tests/RoostTesting", swiftSettings: unoptimised),
         .testTarget(
@@ -277,7 +281,7 @@ let package = Package(
             name: "RoostProcessTests",
             dependencies: [
                 "RoostCore", "RoostModel", "RoostProtocol", "RoostClient", "RoostCLI", "RoostLab", "RoostTesting",
-                nioCore, nioPosix,
+                nioCore, nioPosix, subprocess,
             ],
             swiftSettings: unoptimised),
     ],

@@ -24,7 +24,7 @@ import Testing
         var supervisor = ready()
         var now: UInt64 = 1_000
         for delay: UInt64 in [500, 1_000, 2_000, 4_000, 8_000, 10_000, 10_000] {
-            let exit = ChildProcess.Exit.signal(9)
+            let exit = ProcessExit.signal(9)
             #expect(
                 supervisor.receive(.exited(0, exit), now: now) == [.announceRestart(0, exit, delayMilliseconds: delay)])
             #expect(supervisor.deadline == now + delay)

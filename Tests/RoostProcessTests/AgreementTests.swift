@@ -2,6 +2,7 @@ import Foundation
 import RoostClient
 import RoostModel
 import RoostTesting
+import Subprocess
 import Testing
 
 @testable import RoostCLI
@@ -18,27 +19,21 @@ extension ProcessSuite {
         @Test(.needs(.node)) func showTheSameAfterRandomHistories() async throws {
             let directory: String = NSTemporaryDirectory() + "roost-agreement-\(newID())"
             defer { try? FileManager.default.removeItem(atPath: directory) }
-            let (events, sink) = AsyncStream.makeStream(of: ChildProcess.Event.self)
             let arguments: [String] = ["ROOST=\(try RoostProgram.path())", "node", Self.script, "--swift"]
-            let script = try ChildProcess("env", arguments, on: DispatchQueue(label: "compare")) { sink.yield($0) }
-            let input: FileHandle = try #require(FileHandle(forWritingAtPath: "/proc/\(script.pid)/fd/0"))
             let driver = AgreementDriver(directory: directory)
-            var requests = Data()
-            for await event in events {
-                switch event {
-                case .output(let data):
-                    requests += data
-                    while let end = requests.firstIndex(of: UInt8(ascii: "\n")) {
-                        let request: JSONValue = try JSONDecoder().decode(JSONValue.self, from: requests[..<end])
-                        requests = Data(requests[(end + 1)...])
-                        Task { try? input.write(contentsOf: await driver.reply(to: request)) }
-                    }
-                case .errors(let data): try FileHandle.standardError.write(contentsOf: data)
-                case .exit(let exit):
-                    sink.finish()
-                    #expect(exit == .code(0), "the output has each seed that failed, with its history")
+            let (replies, sink) = AsyncStream.makeStream(of: Data.self)
+            let result = try await Subprocess.run(
+                .init(program: "env", arguments), input: .sequence(replies), output: .sequence,
+                error: .currentStandardError
+            ) { script in
+                let lines = script.standardOutput.strings(
+                    separatedBy: .unicodeScalarSequence(["\n"]), bufferingPolicy: .unbounded)
+                for try await line in lines {
+                    let request: JSONValue = try JSONDecoder().decode(JSONValue.self, from: Data(line.utf8))
+                    Task { try? await sink.yield(driver.reply(to: request)) }
                 }
             }
+            #expect(result.terminationStatus.isSuccess, "the output has each seed that failed, with its history")
         }
 
         @Test func aPinnedChatIsFirstOnANewSwiftDevice() async throws {

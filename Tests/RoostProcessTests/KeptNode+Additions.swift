@@ -2,6 +2,7 @@ import Foundation
 import Testing
 
 @testable import RoostCLI
+@testable import RoostLab
 
 /// The kinds of data that came with 1.1.
 extension KeptNode {

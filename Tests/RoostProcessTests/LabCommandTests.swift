@@ -2,6 +2,7 @@ import Foundation
 import Testing
 
 @testable import RoostCLI
+@testable import RoostLab
 
 /// How `roost` hands over to `roost-lab`.
 @Suite final class LabCommandTests {

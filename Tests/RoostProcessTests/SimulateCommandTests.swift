@@ -2,10 +2,11 @@ import Foundation
 import Testing
 
 @testable import RoostCLI
+@testable import RoostLab
 
 /// `roost simulate` as a program: hash tables are seeded anew in every process, so only here shows what depends on them.
 @Suite struct SimulateCommandTests {
-    private func run(_ arguments: [String]) async throws -> (exit: ChildProcess.Exit?, out: String) {
+    private func run(_ arguments: [String]) async throws -> (exit: ProcessExit?, out: String) {
         let directory = NSTemporaryDirectory() + "roost-simulate-\(newID())"
         try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
         defer { try? FileManager.default.removeItem(atPath: directory) }

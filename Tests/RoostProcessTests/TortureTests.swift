@@ -2,6 +2,7 @@ import Foundation
 import Testing
 
 @testable import RoostCLI
+@testable import RoostLab
 
 extension ProcessSuite {
     @Suite("roost torture")

@@ -3,6 +3,7 @@ import RoostTesting
 import Testing
 
 @testable import RoostCLI
+@testable import RoostLab
 
 extension ProcessSuite {
     @Suite("Voice and video calls") struct VoiceCallTests {

@@ -7,7 +7,7 @@ import Testing
         let manifest = try SourceTree.text("Package.swift")
         let document = try SourceTree.text("docs/internals/dependencies.md")
         let names = manifest.matches(of: /\.package\(url: "https:\/\/github.com\/[\w.-]+\/([\w.-]+)"/).map {
-            String($0.1)
+            String($0.1.replacing(/\.git$/, with: ""))
         }
         #expect(names.count > 5)
         for name in names {

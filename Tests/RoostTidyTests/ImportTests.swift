@@ -12,6 +12,7 @@ import Testing
     private static let collections: Set = ["NIOCore", "DequeModule", "OrderedCollections"]
     private static let program: Set = [
         "ArgumentParser", "NIOCore", "NIOPosix", "Logging", "Foundation", "Dispatch", "Synchronization",
+        "Subprocess", "SystemPackage",
     ]
 
     private static let below: [(module: String, ours: Set<String>, others: Set<String>)] = [
@@ -45,7 +46,7 @@ import Testing
         ("RoostFiles", server.union(["RoostStorageAPI"]), http.union(["Crypto", "Dispatch"])),
         (
             "RoostPush", server.union(["RoostHTTP"]),
-            http.union(["Crypto", "CryptoExtras", "NIOHTTP2", "NIOHPACK", "NIOTLS", "Synchronization"])
+            http.union(["Crypto", "JWTKit", "NIOHTTP2", "NIOHPACK", "NIOTLS", "Synchronization"])
         ),
         ("RoostPreviews", server.union(["RoostFiles"]), http.union(["CZip"])),
         ("RoostHooks", server.union(["RoostImport"]), http),

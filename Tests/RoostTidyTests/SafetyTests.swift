@@ -114,6 +114,9 @@ import Testing
                 Allowed(
                     "Sources/RoostSimulation/Cluster/SimulationCluster+Running.swift", "Task(executorPreference:",
                     because: "runs on the simulation's own executor"),
+                Allowed(
+                    "Sources/RoostLab/Local/ChildProcess.swift", "Task(executorPreference:",
+                    because: "one for each child process, which is killed when its owner lets go of it"),
             ])
     }
 

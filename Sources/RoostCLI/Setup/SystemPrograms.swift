@@ -2,42 +2,28 @@ internal import ArgumentParser
 internal import Dispatch
 internal import Foundation
 internal import RoostClient
-internal import Synchronization
+internal import Subprocess
 
 /// What another program has printed, and whether it has succeeded.
 struct ProgramResult: Sendable {
-    /// The most bytes that are kept of standard output, and of standard error. Earlier output is dropped.
+    /// The most bytes that a program may write to standard output, and to standard error.
     private static let maxBytes: Int = 4_194_304
 
-    private(set) var isSuccess: Bool = false
-    private var output: Data = Data()
-    private var errors: Data = Data()
+    let isSuccess: Bool
+    let text: String
+    let errorLines: [Substring]
 
-    var text: String { String(decoding: output, as: UTF8.self).trimmingCharacters(in: .whitespacesAndNewlines) }
-    var errorLines: [Substring] { String(decoding: errors, as: UTF8.self).split(separator: "\n") }
-
-    /// Runs the program, and waits until it exits. A program that cannot be started counts as failed.
+    /// Runs the program, and waits until it exits. A program that cannot be started, or prints too much, has failed.
     static func of(_ program: String, _ arguments: [String]) async -> ProgramResult {
-        await withCheckedContinuation { continuation in
-            let result = Mutex(ProgramResult())
-            do {
-                _ = try ChildProcess(program, arguments, on: DispatchQueue(label: program)) { event in
-                    result.withLock { $0.record(event) }
-                    if case .exit = event { continuation.resume(returning: result.withLock { $0 }) }
-                }
-            } catch {
-                continuation.resume(returning: ProgramResult(errors: Data("\(program) can't be started".utf8)))
-            }
-        }
-    }
-
-    private init(errors: Data = Data()) { self.errors = errors }
-
-    private mutating func record(_ event: ChildProcess.Event) {
-        switch event {
-        case .output(let data): output = (output + data).suffix(Self.maxBytes)
-        case .errors(let data): errors = (errors + data).suffix(Self.maxBytes)
-        case .exit(let exit): isSuccess = exit == .code(0)
+        do {
+            let result = try await Subprocess.run(
+                .init(program: program, arguments), output: .string(limit: maxBytes), error: .string(limit: maxBytes))
+            return ProgramResult(
+                isSuccess: result.terminationStatus.isSuccess,
+                text: result.standardOutput.trimmingCharacters(in: .whitespacesAndNewlines),
+                errorLines: result.standardError.split(separator: "\n"))
+        } catch {
+            return ProgramResult(isSuccess: false, text: "", errorLines: ["\(program) can't be run: \(error)"])
         }
     }
 }

@@ -5,7 +5,7 @@ struct Supervisor: Equatable {
         case start
         /// A node reported that it is ready.
         case ready(Int)
-        case exited(Int, ChildProcess.Exit)
+        case exited(Int, ProcessExit)
         /// A node reported that it has left the cluster and will exit.
         case left(Int)
         /// The first asks the nodes to drain, the second kills them.
@@ -19,12 +19,12 @@ struct Supervisor: Equatable {
         case kill(Int)
         case announceReady(Int)
         case announceAllReady
-        case announceRestart(Int, ChildProcess.Exit, delayMilliseconds: UInt64)
-        case announceGivingUp(Int, ChildProcess.Exit)
+        case announceRestart(Int, ProcessExit, delayMilliseconds: UInt64)
+        case announceGivingUp(Int, ProcessExit)
         /// The node exited normally after leaving the cluster.
         case announceLeft(Int)
         /// A restart cannot help, and the other nodes can continue without it.
-        case announceDown(Int, ChildProcess.Exit)
+        case announceDown(Int, ProcessExit)
         case finish(code: Int32)
     }
 
@@ -109,7 +109,7 @@ struct Supervisor: Equatable {
         return actions
     }
 
-    private mutating func exited(_ node: Int, _ exit: ChildProcess.Exit, now: UInt64) -> [Action] {
+    private mutating func exited(_ node: Int, _ exit: ProcessExit, now: UInt64) -> [Action] {
         let before = children[node].phase
         guard before.isRunning else { return [] }
         children[node].phase = .down

@@ -3,6 +3,7 @@ internal import Foundation
 internal import RoostModel
 internal import RoostNode
 internal import RoostServer
+internal import Subprocess
 
 /// The shell around `Supervisor`: processes, signals and timers. Everything of it runs on one queue.
 final class UpRunner: @unchecked Sendable {
@@ -13,11 +14,12 @@ final class UpRunner: @unchecked Sendable {
     private let dashboardCommand: String
     private let queue = DispatchQueue(label: "roost.up")
     private var supervisor: Supervisor
-    private var children: [ChildProcess?]
-    private var splitters: [[LineSplitter]]
+    /// The nodes to start. The stream ends when the supervisor has finished.
+    private let starts: (stream: AsyncStream<Int>, continuation: AsyncStream<Int>.Continuation)
+    private var processes: [Int: Execution<CustomWriteInput, SequenceOutput, SequenceOutput>] = [:]
     private var readyLines: [ReadyLine?]
     private var signals: SignalWatch?
-    private var done: CheckedContinuation<Int32, Never>?
+    private var exitCode: Int32 = 0
     private let width: Int
     private var stopRequestedAt: UInt64?
 
@@ -33,21 +35,21 @@ final class UpRunner: @unchecked Sendable {
         supervisor = Supervisor(
             nodes: config.nodes.count,
             drainMilliseconds: UInt64(config.timing.drainMilliseconds) + Self.graceMilliseconds)
-        children = Array(repeating: nil, count: config.nodes.count)
-        splitters = Array(repeating: [LineSplitter(), LineSplitter()], count: config.nodes.count)
+        starts = AsyncStream.makeStream(bufferingPolicy: .bufferingOldest(config.nodes.count))
         readyLines = Array(repeating: nil, count: config.nodes.count)
         width = config.nodes.map(\.id.name.count).max() ?? 0
     }
 
     /// Until all nodes have ended; the exit code.
     func run() async -> Int32 {
-        await withCheckedContinuation { continuation in
-            queue.async {
-                self.done = continuation
-                self.signals = SignalWatch(on: self.queue) { [weak self] in self?.stop() }
-                self.feed(.start)
-            }
+        queue.sync {
+            signals = SignalWatch(on: queue) { [weak self] in self?.stop() }
+            feed(.start)
         }
+        await withDiscardingTaskGroup { group in
+            for await node in starts.stream { group.addTask { await self.run(node) } }
+        }
+        return queue.sync { exitCode }
     }
 
     private func stop() {
@@ -82,11 +84,11 @@ final class UpRunner: @unchecked Sendable {
 
     private func perform(_ action: Supervisor.Action) {
         switch action {
-        case .spawn(let node): spawn(node)
-        case .terminate(let node): terminate(node)
+        case .spawn(let node): starts.continuation.yield(node)
+        case .terminate(let node): send(.terminate, to: node)
         case .kill(let node):
             Console.error("killing \(name(node)) before it has drained")
-            children[node]?.kill(SIGKILL)
+            send(.kill, to: node)
         case .announceReady(let node):
             guard let line = readyLines[node] else { return }
             Console.out("\(name(node)) ready: clients \(line.client), admin \(line.admin)")
@@ -105,8 +107,8 @@ final class UpRunner: @unchecked Sendable {
             Console.error("\(name(node)) \(exit); restarting cannot help, the others continue without it")
         case .finish(let code):
             if stopRequestedAt != nil { Console.error("all nodes have stopped") }
-            done?.resume(returning: code)
-            done = nil
+            exitCode = code
+            starts.continuation.finish()
         }
     }
 
@@ -118,48 +120,53 @@ final class UpRunner: @unchecked Sendable {
         Console.out("for the whole dashboard, open the link that this prints: \(dashboardCommand)")
     }
 
-    /// Again each second: one that has just been started may miss a signal.
-    private func terminate(_ node: Int) {
-        guard let child = children[node] else { return }
-        child.kill(SIGTERM)
-        queue.asyncAfter(deadline: .now() + .seconds(1)) { [weak self, weak child] in
-            if let self, let child, self.children[node] === child { self.terminate(node) }
-        }
+    /// Repeats the signal each second until the node has exited, because a node that is just starting may miss it.
+    private func send(_ signal: Signal, to node: Int) {
+        guard supervisor.phase(of: node).isRunning else { return }
+        try? processes[node]?.send(signal: signal)
+        queue.asyncAfter(deadline: .now() + .seconds(1)) { [weak self] in self?.send(signal, to: node) }
     }
 
-    private func spawn(_ node: Int) {
-        splitters[node] = [LineSplitter(), LineSplitter()]
-        let arguments = ["node", "--id", name(node)] + options
+    /// Runs the node until it exits. Its standard input is a pipe that closes when this process ends for any reason,
+    /// and the node then stops too.
+    private func run(_ node: Int) async {
+        let exit: ProcessExit
         do {
-            children[node] = try ChildProcess("/proc/self/exe", arguments, on: queue) { [weak self] event in
-                switch event {
-                case .output(let data): self?.took(data, 0, from: node)
-                case .errors(let data): self?.took(data, 1, from: node)
-                case .exit(let exit): self?.exited(node, exit)
-                }
+            let result = try await Subprocess.run(
+                .init(program: "/proc/self/exe", ["node", "--id", name(node)] + options), input: .inputWriter,
+                output: .sequence, error: .sequence
+            ) { process in
+                queue.sync { processes[node] = process }
+                defer { queue.sync { processes[node] = nil } }
+                async let errors: Void = read(process.standardError) { self.note($0, from: node) }
+                try await read(process.standardOutput) { self.handleOutput($0, from: node) }
+                try await errors
             }
+            exit = ProcessExit(result.terminationStatus)
         } catch {
-            Console.error("\(name(node)): \((error as? Failure)?.message ?? "\(error)")")
-            queue.async { self.exited(node, .code(1)) }
+            Console.error("\(name(node)) can't be run: \(error)")
+            exit = .code(1)
         }
+        queue.sync { feed(.exited(node, exit)) }
     }
 
-    private func exited(_ node: Int, _ exit: ChildProcess.Exit) {
-        for output in 0...1 { splitters[node][output].finish().forEach { note($0, from: node) } }
-        children[node] = nil
-        feed(.exited(node, exit))
+    /// Passes each line to `handle` on the queue. The library's own splitting would kill a node for a long line.
+    private func read(_ output: SubprocessOutputSequence, _ handle: (String) -> Void) async throws {
+        var splitter = LineSplitter()
+        for try await buffer in output {
+            queue.sync { splitter.feed(Data(buffer: buffer)).forEach(handle) }
+        }
+        queue.sync { splitter.finish().forEach(handle) }
     }
 
-    private func took(_ data: Data, _ output: Int, from node: Int) {
-        for line in splitters[node][output].feed(data) {
-            if output == 0, let ready = ReadyLine(line), ready.node == name(node) {
-                readyLines[node] = ready
-                feed(.ready(node))
-            } else if output == 0, line == "left \(name(node))" {
-                feed(.left(node))
-            } else {
-                note(line, from: node)
-            }
+    private func handleOutput(_ line: String, from node: Int) {
+        if let ready = ReadyLine(line), ready.node == name(node) {
+            readyLines[node] = ready
+            feed(.ready(node))
+        } else if line == "left \(name(node))" {
+            feed(.left(node))
+        } else {
+            note(line, from: node)
         }
     }
 

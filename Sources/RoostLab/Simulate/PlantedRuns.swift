@@ -4,14 +4,14 @@ internal import RoostSimulation
 
 /// Runs `roost simulate --planted`, which tests the simulator's checks. It plants one bug after another, each of which
 /// breaks a rule of the implementation, and prints how many seeds it takes to notice each bug.
-struct PlantedRuns {
+@MainActor struct PlantedRuns {
     /// The names of the rules to break, or nil for all rules.
     var names: [String]?
     var seeds: ClosedRange<UInt64>
     var jobs: Int
 
     /// Prints a table with a row for each rule. Returns whether every planted bug was caught.
-    func run() throws -> Bool {
+    func run() async throws -> Bool {
         let all = PlantedRule.all.map(\.name) + GossipRule.all.map(\.name)
         if let unknown = names?.first(where: { !all.contains($0) }) {
             throw Failure("--rule: there is no \"\(unknown)\"", .usage)
@@ -24,7 +24,7 @@ struct PlantedRuns {
                 "--nodes", rule.nodes, "--scenario", rule.scenario.rawValue, "--virtual-seconds",
                 String(rule.virtualSeconds),
             ]
-            let caught = try firstCaught(by: Array(seeds), list, rule.name)
+            let caught = try await firstCaught(by: Array(seeds), list, rule.name)
             let promises = Set(caught?.breaches.map(\.promise.rawValue) ?? []).sorted().joined(separator: ", ")
             let needed = caught.map { String($0.seed - seeds.lowerBound + 1) } ?? "not in \(seeds.count)"
             if caught == nil { isMissed = true }
@@ -45,18 +45,22 @@ struct PlantedRuns {
 
     /// Returns the report of the lowest seed whose simulation fails with the rule broken, and passes with the rule
     /// intact.
-    private func firstCaught(by seeds: [UInt64], _ arguments: [String], _ rule: String) throws -> SimulationReport? {
+    private func firstCaught(by seeds: [UInt64], _ arguments: [String], _ rule: String) async throws
+        -> SimulationReport?
+    {
         var seeds = seeds
         while !seeds.isEmpty {
             var caught: SimulationReport?
-            try SimulationPool(jobs: jobs, arguments: arguments + ["--rule", rule]).run(
+            try await SimulationPool(jobs: jobs, arguments: arguments + ["--rule", rule]).run(
                 seeds, until: { caught?.seed }
             ) { outcome in
                 if !outcome.breaches.isEmpty, outcome.seed < caught?.seed ?? .max { caught = outcome }
             }
             guard let caught else { return nil }
             var isClean = false
-            try SimulationPool(jobs: 1, arguments: arguments).run([caught.seed]) { isClean = $0.breaches.isEmpty }
+            try await SimulationPool(jobs: 1, arguments: arguments).run([caught.seed]) {
+                isClean = $0.breaches.isEmpty
+            }
             if isClean { return caught }
             seeds.removeAll { $0 <= caught.seed }
         }

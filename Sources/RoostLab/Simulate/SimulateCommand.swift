@@ -70,9 +70,9 @@ struct SimulateCommand: AsyncParsableCommand {
         } else if planted {
             let names = rule?.split(separator: ",").map(String.init)
             let runs = PlantedRuns(names: names, seeds: try Self.range(seeds, "--seeds"), jobs: jobCount)
-            if try !runs.run() { throw ExitCode.failure }
+            if try await !runs.run() { throw ExitCode.failure }
         } else {
-            try runMany()
+            try await runMany()
         }
     }
 
@@ -160,7 +160,7 @@ struct SimulateCommand: AsyncParsableCommand {
 
     private var jobCount: Int { max(1, jobs ?? ProcessInfo.processInfo.activeProcessorCount) }
 
-    private func runMany() throws {
+    @MainActor private func runMany() async throws {
         if trace { throw Failure("--trace needs --seed", .usage) }
         if let jobs, jobs < 1 { throw Failure("--jobs must be at least 1", .usage) }
         let range = try Self.range(seeds, "--seeds")
@@ -168,7 +168,7 @@ struct SimulateCommand: AsyncParsableCommand {
         let pool = SimulationPool(jobs: jobCount, arguments: arguments)
         let start = BenchLoop.now
         var total = SimulationTotal()
-        try pool.run(Array(range)) { outcome in
+        try await pool.run(Array(range)) { outcome in
             total.add(outcome)
             if json { return }
             Console.progress("")

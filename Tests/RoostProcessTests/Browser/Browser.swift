@@ -1,6 +1,7 @@
 import Foundation
 
 @testable import RoostCLI
+@testable import RoostLab
 
 /// Chromium without a screen and with a profile of its own, driven by WebDriver (https://www.w3.org/TR/webdriver2).
 ///

@@ -1,6 +1,7 @@
 import Testing
 
 @testable import RoostCLI
+@testable import RoostLab
 
 extension ProcessCluster {
     /// Returns the command's output, or its errors if it is meant to fail.

@@ -91,7 +91,7 @@ final class ProcessCluster: Sendable {
 
     func kill(_ node: Int) async throws { try await kill([node]) }
 
-    func terminate(_ node: Int) async throws -> ChildProcess.Exit {
+    func terminate(_ node: Int) async throws -> ProcessExit {
         let child = try child(node)
         child.kill(SIGTERM)
         return try await child.exited()
@@ -135,7 +135,7 @@ extension ChildProcess {
             }
     }
 
-    func exited(within limit: Duration = .seconds(20)) async throws -> Exit {
+    func exited(within limit: Duration = .seconds(20)) async throws -> ProcessExit {
         try await eventually("process \(pid) ends", within: limit) { self.status != nil }
         return try status.orThrow("process \(pid) did not end")
     }

@@ -1,6 +1,7 @@
 import Foundation
 
 @testable import RoostCLI
+@testable import RoostLab
 
 /// The built `roost`, which stands beside the bundle of the tests.
 enum RoostProgram {
