@@ -107,20 +107,24 @@ import Testing
         #expect(journal.alerts.isEmpty)
     }
 
-    @Test func theProviderTokenIsRenewedNeitherTooLateNorTooOften() throws {
+    @Test func theProviderTokenIsRenewedNeitherTooLateNorTooOften() async throws {
         let path = NSTemporaryDirectory() + "roost-\(UUID()).p8"
         defer { try? FileManager.default.removeItem(atPath: path) }
-        let escaped = P256.Signing.PrivateKey().pemRepresentation.replacing("\n", with: "\\n")
-        try Data(escaped.utf8).write(to: URL(filePath: path))
+        try Data(P256.Signing.PrivateKey().pemRepresentation.utf8).write(to: URL(filePath: path))
         let key = try APNsKey(.init(keyFile: path, keyID: "K", teamID: "T", topic: "a.b", url: nil))
-        let first = try key.authorization(now: 0)
-        #expect(try key.authorization(now: 2_999) == first)
-        let second = try key.authorization(now: 3_000)
+        let first = try await key.authorization(now: 0)
+        #expect(try await key.authorization(now: 2_999) == first)
+        let second = try await key.authorization(now: 3_000)
         #expect(second != first && key.replace(second, now: 3_001))
-        let third = try key.authorization(now: 3_001)
+        let third = try await key.authorization(now: 3_001)
         #expect(third != second && key.replace(second, now: 3_002) && !key.replace(third, now: 4_200))
         key.keepToken(now: 4_200)
         #expect(!key.replace(third, now: 5_399) && key.replace(third, now: 5_400))
+        let concurrent = try await withThrowingTaskGroup { group in
+            for _ in 0..<20 { group.addTask { try await key.authorization(now: 5_400) } }
+            return try await group.reduce(into: Set<String>()) { $0.insert($1) }
+        }
+        #expect(concurrent.count == 1 && !concurrent.contains(third))
     }
 
     private func push(_ text: String, type: String? = nil, ttl: UInt32? = nil) -> Push {

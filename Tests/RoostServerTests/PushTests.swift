@@ -86,6 +86,22 @@ import Testing
         #expect(outbound.requests.map { $0.headers.contains(name: "topic") } == [false, false, true, true])
     }
 
+    /// The key pair is the sender's in the example of RFC 8291, and is stored as its 32 private bytes.
+    @Test func aStoredKeySignsTheTokenOfRFC8292() async throws {
+        let stored = ByteBuffer(bytes: bytes("yfWPiYE-n46HLnH0KqZOF1fJJU3MYrct3AELtAQ-oRw"))
+        let publicKey = "BP4z9KsN6nGRTbVYI_c7VJSPQTBtkgcy27mlmlMoZIIgDll6e3vCYLocInmYWAmS6TlzAC8wEqKK6PBru3jl7A8"
+        let header = try await VAPIDKey(stored: stored).authorization(
+            for: "https://push.example", contact: "mailto:a@shop.example", expires: 1_800_000_000)
+        let match = try #require(header.wholeMatch(of: /vapid t=(([\w-]+)\.([\w-]+))\.([\w-]+), k=(.+)/))
+        #expect(match.5 == publicKey)
+        #expect(bytes(String(match.2)) == Data(#"{"alg":"ES256","typ":"JWT"}"#.utf8))
+        let claims = #"{"aud":"https://push.example","exp":1800000000,"sub":"mailto:a@shop.example"}"#
+        #expect(bytes(String(match.3)) == Data(claims.utf8))
+        let signature = try P256.Signing.ECDSASignature(rawRepresentation: bytes(String(match.4)))
+        let verifier = try P256.Signing.PublicKey(x963Representation: bytes(publicKey))
+        #expect(verifier.isValidSignature(signature, for: Data(match.1.utf8)))
+    }
+
     @Test func aRefusalIsLoggedWithItsReasonButNotTheSubscription() async throws {
         let secret = "0123456789abcdef"
         let body = "{\"reason\":\r\n\u{1b}\"BadJwtToken\"} /v2/\(secret) " + String(repeating: "x", count: 999)

@@ -41,7 +41,7 @@ final class APNsClient: Sendable {
         {
             return known.response
         }
-        let authorization = try key.authorization(now: now)
+        let authorization = try await key.authorization(now: now)
         var response = try await post(request, authorization)
         if response.isAboutConnection
             || response.reason == "ExpiredProviderToken" && key.replace(authorization, now: now)

@@ -1,7 +1,5 @@
-internal import Crypto
-internal import Foundation
+internal import JWTKit
 internal import RoostNode
-internal import RoostProtocol
 internal import RoostServer
 internal import Synchronization
 
@@ -16,42 +14,37 @@ final class APNsKey: Sendable {
     private struct State {
         var token: (authorization: String, issued: Int)?
         var keptUntil = 0
+
+        func authorization(at now: Int) -> String? {
+            token.flatMap { abs(now - $0.issued) < APNsKey.lifetime ? $0.authorization : nil }
+        }
     }
 
-    private let key: P256.Signing.PrivateKey
+    private let key: ServiceKey
     private let config: PushConfig.APNs
     private let state = Mutex(State())
 
     init(_ config: PushConfig.APNs) throws(ConfigError) {
         let setting = "push.apns.key_file"
         let text = String(decoding: try ServiceKey.read(config.keyFile, for: setting), as: UTF8.self)
-        guard let key = ServiceKey.der(inPEM: text).flatMap({ try? P256.Signing.PrivateKey(derRepresentation: $0) })
-        else {
+        guard let key = try? ES256PrivateKey(pem: text) else {
             throw ConfigError(
                 path: setting,
                 reason: "\(config.keyFile) holds no P-256 private key: name the AuthKey_….p8 from Apple, "
-                    + "not a certificate or a .p12")
+                    + "unchanged, and not a certificate or a .p12")
         }
-        self.key = key
+        self.key = .es256(key)
         self.config = config
     }
 
-    func authorization(now: Int) throws -> String {
-        try state.withLock { state in
-            if let token = state.token, abs(now - token.issued) < Self.lifetime { return token.authorization }
-            let header = JSONText.object {
-                $0.field("alg", "ES256")
-                $0.field("kid", config.keyID)
-            }
-            let claims = JSONText.object {
-                $0.field("iss", config.teamID)
-                $0.field("iat", now)
-            }
-            let jwt = try ServiceKey.jwt(header: header, claims: claims) {
-                try key.signature(for: $0).rawRepresentation
-            }
-            state.token = ("bearer " + jwt, now)
-            return "bearer " + jwt
+    func authorization(now: Int) async throws -> String {
+        if let current = state.withLock({ $0.authorization(at: now) }) { return current }
+        let signed = try await "bearer " + key.sign(.init(iss: config.teamID, iat: now), keyID: config.keyID)
+        return state.withLock { state in
+            // Another request may have signed a token meanwhile, and Apple must see only one.
+            if let current = state.authorization(at: now) { return current }
+            state.token = (signed, now)
+            return signed
         }
     }
 

@@ -1,5 +1,5 @@
-internal import CryptoExtras
 internal import Foundation
+internal import JWTKit
 internal import NIOCore
 internal import NIOHTTP1
 internal import RoostProtocol
@@ -21,7 +21,7 @@ actor FCMAccount {
 
     let project: String
     let email: String
-    private let key: _RSA.Signing.PrivateKey
+    private let key: ServiceKey
     private let keyID: String?
     private let url: String
     private let outbound: any OutboundHTTP
@@ -50,15 +50,16 @@ actor FCMAccount {
         let email = try text("client_email")
         let pem = try text("private_key")
         guard project.wholeMatch(of: /[A-Za-z0-9._:-]+/) != nil else { throw failure("has an invalid project_id") }
-        guard let key = ServiceKey.der(inPEM: pem).flatMap({ try? _RSA.Signing.PrivateKey(derRepresentation: $0) })
-        else { throw failure("has a private_key that is damaged, or not RSA of at least 2,048 bits") }
+        guard let key = try? Insecure.RSA.PrivateKey(pem: pem) else {
+            throw failure("has a private_key that is damaged, or not RSA of at least 2,048 bits")
+        }
         let url = file.has("token_uri") ? try text("token_uri") : Self.tokenURL
         guard (try? OutboundClient.check(url, allowPrivate: true)) != nil else {
             throw failure("has a token_uri that is no URL")
         }
         self.project = project
         self.email = email
-        self.key = key
+        self.key = .rs256(key)
         self.keyID = file["private_key_id"]
         self.url = url
         self.outbound = outbound
@@ -93,21 +94,9 @@ actor FCMAccount {
 
     /// Exchanges a signed JWT for an access token (RFC 7523). Returns the token and its lifetime.
     private func fetch(now: Int) async throws -> (token: String, seconds: Int) {
-        let header = JSONText.object {
-            $0.field("typ", "JWT")
-            $0.field("alg", "RS256")
-            $0.field("kid", ifPresent: keyID)
-        }
-        let claims = JSONText.object {
-            $0.field("iss", email)
-            $0.field("scope", "https://www.googleapis.com/auth/firebase.messaging")
-            $0.field("aud", Self.tokenURL)
-            $0.field("iat", now)
-            $0.field("exp", now + 3_600)
-        }
-        let jwt = try ServiceKey.jwt(header: header, claims: claims) {
-            try key.signature(for: $0, padding: .insecurePKCS1v1_5).rawRepresentation
-        }
+        let scope = "https://www.googleapis.com/auth/firebase.messaging"
+        let claims = ServiceKey.Claims(iss: email, aud: Self.tokenURL, scope: scope, iat: now, exp: now + 3_600)
+        let jwt = try await key.sign(claims, keyID: keyID)
         let form = "grant_type=urn%3Aietf%3Aparams%3Aoauth%3Agrant-type%3Ajwt-bearer&assertion=" + jwt
         let response = try await outbound.send(
             OutboundRequest(

@@ -1,7 +1,7 @@
 internal import Crypto
 internal import Foundation
+internal import JWTKit
 internal import NIOCore
-internal import RoostProtocol
 internal import RoostServer
 
 /// The key with which the cluster identifies itself to push services (RFC 8292).
@@ -16,15 +16,9 @@ struct VAPIDKey {
     var publicKey: String { Base64URL.encode(Array(key.publicKey.x963Representation)) }
 
     /// The value of the `Authorization` header. `expires` is in UNIX seconds.
-    func authorization(for origin: String, contact: String, expires: Int) throws -> String {
-        let claims = JSONText.object {
-            $0.field("aud", origin)
-            $0.field("exp", expires)
-            $0.field("sub", contact)
-        }
-        let parts = [Array(#"{"typ":"JWT","alg":"ES256"}"#.utf8), Array(claims.bytes.readableBytesView)]
-        let signed = parts.map { Base64URL.encode($0) }.joined(separator: ".")
-        let signature = try key.signature(for: Data(signed.utf8)).rawRepresentation
-        return "vapid t=\(signed).\(Base64URL.encode(Array(signature))), k=\(publicKey)"
+    func authorization(for origin: String, contact: String, expires: Int) async throws -> String {
+        let claims = ServiceKey.Claims(sub: contact, aud: origin, exp: expires)
+        let token = try await ServiceKey.es256(ES256PrivateKey(backing: key)).sign(claims)
+        return "vapid t=\(token), k=\(publicKey)"
     }
 }

@@ -42,7 +42,7 @@ final class WebPushClient: Sendable {
     ) async -> Push.Report {
         let (url, seconds) = (push.subscription.token, Int(now / 1_000_000))
         do {
-            let authorization = try authorization(endpoint, key, now: seconds)
+            let authorization = try await authorization(endpoint, key, now: seconds)
             var headers: HTTPHeaders = [
                 "authorization": authorization, "content-type": "application/octet-stream",
                 "content-encoding": "aes128gcm", "ttl": String(push.secondsToLive(now: now)),
@@ -80,14 +80,14 @@ final class WebPushClient: Sendable {
         return Push.Report(.failed(retryAfterSeconds: wait), reason)
     }
 
-    private func authorization(_ endpoint: WebPushEndpoint, _ key: ByteBuffer, now: Int) throws -> String {
+    private func authorization(_ endpoint: WebPushEndpoint, _ key: ByteBuffer, now: Int) async throws -> String {
         if let known = tokens.withLock({ $0[endpoint.origin] }),
             (Self.tokenSeconds / 2...Self.tokenSeconds).contains(known.expires - now)
         {
             return known.authorization
         }
         let expires = now + Self.tokenSeconds
-        let made = try VAPIDKey(stored: key).authorization(
+        let made = try await VAPIDKey(stored: key).authorization(
             for: endpoint.origin, contact: config.contact, expires: expires)
         if endpoint.isBrowserService { tokens.withLock { $0[endpoint.origin] = (made, expires) } }
         return made

@@ -73,9 +73,10 @@ package final class TokenAuthority: Sendable {
             iss: Self.issuer, aud: audience, sub: account.user.description, iat: now, exp: now + lifetimeSeconds,
             jti: id.description, gen: account.revocations.generation, role: role.name,
             device: device?.text, isRenewable: isRenewable, mustEnrol: mustEnrol, sid: renewed?.id.description)
-        let token: String = ServiceKey.jwt(header: TokenHeader.text(kid: kid), claims: claims.text) { signed in
-            signed.withUnsafeBytes { Data(authenticator.code(for: $0)) }
-        }
+        let signed: String = [TokenHeader.text(kid: kid), claims.text]
+            .map { Base64URL.encode(Array($0.bytes.readableBytesView)) }.joined(separator: ".")
+        let signature: [UInt8] = Array(signed.utf8).withUnsafeBytes { Array(authenticator.code(for: $0)) }
+        let token: String = signed + "." + Base64URL.encode(signature)
         let stamp = TokenStamp(id: renewed?.id ?? id, generation: claims.gen, expires: Int64(claims.exp))
         return Issued(token: token, stamp: stamp, expiresIn: lifetimeSeconds, mustEnrol: mustEnrol)
     }

@@ -37,7 +37,7 @@ package enum ConfigFile {
     }
 
     /// The text of a small file, in UTF-8.
-    static func read(_ path: String, atMost limit: Int) throws(ConfigError) -> [UInt8] {
+    package static func read(_ path: String, atMost limit: Int) throws(ConfigError) -> [UInt8] {
         let bytes: [UInt8]?
         do { bytes = try BoundedFile.read(path, atMost: limit) } catch {
             throw ConfigError(path: path, reason: error.reason)
