@@ -1,13 +1,11 @@
-internal import Foundation
-
 /// An entry of the environment variable `no_proxy`: `*`, a domain with its subdomains, an IP address, or a network.
 /// Every form except a network may have a port.
 struct HostPattern: Sendable {
     private enum Hosts {
         case all
         case domain(String)
-        /// A network or a single address. IPv4 addresses are mapped into IPv6.
-        case network(UInt128, hostBits: Int)
+        /// A network or a single address.
+        case network(IPNetwork)
     }
 
     private let hosts: Hosts
@@ -30,7 +28,7 @@ struct HostPattern: Sendable {
         guard port == nil || port == origin.port else { return false }
         switch (hosts, Self.address(origin.host)) {
         case (.all, _): return true
-        case (.network(let network, let hostBits), let address?): return (network ^ address) >> hostBits == 0
+        case (.network(let network), let address?): return network.contains(address)
         case (.domain(let domain), nil):
             return origin.host.split(separator: ".").reversed().starts(with: domain.split(separator: ".").reversed())
         default: return false
@@ -42,19 +40,14 @@ struct HostPattern: Sendable {
         return isHostName(name) && name.contains(where: \.isLetter) ? .domain(name) : nil
     }
 
-    private static func network(_ text: String) -> Hosts? {
-        let parts = text.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
-        let width = text.contains(":") ? 128 : 32
-        guard let address = address(String(parts[0])), let bits = parts.count == 1 ? width : Int(parts[1]),
-            (0...width).contains(bits)
-        else { return nil }
-        return .network(address, hostBits: width - bits)
-    }
+    private static func network(_ text: String) -> Hosts? { IPNetwork(withoutBrackets(text)).map(Hosts.network) }
 
-    private static func address(_ text: String) -> UInt128? {
-        let bare = text.hasPrefix("[") && text.hasSuffix("]") ? String(text.dropFirst().dropLast()) : text
-        var bytes = [UInt8](repeating: 0, count: 16)
-        guard inet_pton(AF_INET6, bare.contains(":") ? bare : "::ffff:" + bare, &bytes) == 1 else { return nil }
-        return bytes.reduce(0) { $0 << 8 | UInt128($1) }
+    private static func address(_ text: String) -> UInt128? { IPNetwork.address(withoutBrackets(text)) }
+
+    /// Removes the brackets around the address in `[::1]` or `[fd00::]/8`.
+    private static func withoutBrackets(_ text: String) -> String {
+        let address = text.prefix { $0 != "/" }
+        guard address.hasPrefix("["), address.hasSuffix("]") else { return text }
+        return String(address.dropFirst().dropLast() + text[address.endIndex...])
     }
 }

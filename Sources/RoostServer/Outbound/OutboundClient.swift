@@ -115,25 +115,26 @@ package struct OutboundClient: OutboundHTTP {
 extension ClientAddress {
     /// Whether the address is reachable from the internet, by IANA's registries of special-purpose addresses.
     package var isPublic: Bool {
-        let isNAT64 = high == 0x0064_ff9b_0000_0000 && low >> 32 == 0
-        if isIPv4 || isNAT64 {
-            let address = UInt32(truncatingIfNeeded: low)
-            return !Self.specialIPv4.contains { (address ^ $0.network) >> (32 - $0.bits) == 0 }
-        }
-        // 2000::/3, without 2001::/23 (Teredo), 2002::/16 (6to4) and 2001:db8::/32. The tunnels can lead anywhere.
-        return high >> 61 == 1 && high >> 41 != 0x2001 << 7 && high >> 48 != 0x2002 && high >> 32 != 0x2001_0db8
+        // A NAT64 address leads to the IPv4 address in its last 32 bits.
+        let target: UInt128 = Self.nat64.contains { $0.contains(bits) } ? 0xffff << 32 | bits & 0xffff_ffff : bits
+        return Self.global.contains { $0.contains(target) } && !Self.special.contains { $0.contains(target) }
     }
 
-    private static let specialIPv4: [(network: UInt32, bits: UInt32)] = [
-        (0x0000_0000, 8),  // 0.0.0.0: this host
-        (0x0a00_0000, 8),  // 10.0.0.0
-        (0x6440_0000, 10),  // 100.64.0.0: carrier-grade NAT
-        (0x7f00_0000, 8),  // 127.0.0.0
-        (0xa9fe_0000, 16),  // 169.254.0.0: link-local, where clouds serve their credentials
-        (0xac10_0000, 12),  // 172.16.0.0
-        (0xc000_0000, 22),  // 192.0.0.0: protocol assignments and documentation
-        (0xc0a8_0000, 16),  // 192.168.0.0
-        (0xc612_0000, 15),  // 198.18.0.0: benchmarks
-        (0xe000_0000, 3),  // 224.0.0.0: multicast, reserved and broadcast
-    ]
+    private static let nat64: [IPNetwork] = ["64:ff9b::/96"].compactMap(IPNetwork.init)
+    private static let global: [IPNetwork] = ["0.0.0.0/0", "2000::/3"].compactMap(IPNetwork.init)
+    private static let special: [IPNetwork] = [
+        "0.0.0.0/8",  // this host
+        "10.0.0.0/8",
+        "100.64.0.0/10",  // carrier-grade NAT
+        "127.0.0.0/8",
+        "169.254.0.0/16",  // link-local, where clouds serve their credentials
+        "172.16.0.0/12",
+        "192.0.0.0/22",  // protocol assignments and documentation
+        "192.168.0.0/16",
+        "198.18.0.0/15",  // benchmarks
+        "224.0.0.0/3",  // multicast, reserved and broadcast
+        "2001::/23",  // protocol assignments, such as Teredo's tunnels, which can lead anywhere
+        "2001:db8::/32",  // documentation
+        "2002::/16",  // the tunnels of 6to4
+    ].compactMap(IPNetwork.init)
 }
