@@ -1,3 +1,4 @@
+internal import NIOCore
 public import RoostModel
 
 /// Where a device gets its push notifications.
@@ -13,7 +14,7 @@ public enum PushAddress: Sendable, Equatable {
 
     /// For the bytes that the system gives an app.
     public static func apns(deviceToken: some Sequence<UInt8>, sandbox: Bool = false) -> Self {
-        .apns(token: deviceToken.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined(), sandbox: sandbox)
+        .apns(token: ByteBuffer(bytes: deviceToken).hexDump(format: .compact), sandbox: sandbox)
     }
 }
 

@@ -3,34 +3,16 @@ internal import NIOCore
 
 /// Base64 with the alphabet for URLs and without padding (RFC 4648, section 5).
 package enum Base64URL {
-    private static let alphabet: [UInt8] = Array(
-        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_".utf8)
-
     package static func encode(_ bytes: [UInt8]) -> String {
-        let alphabet: [UInt8] = alphabet
-        return String(unsafeUninitializedCapacity: (4 * bytes.count + 2) / 3) { text in
-            var (bits, count, length): (Int, Int, Int) = (0, 0, 0)
-            func put(_ digit: Int) {
-                text[length] = alphabet[digit & 63]
-                length += 1
-            }
-            for byte in bytes {
-                (bits, count) = ((bits & 0xff) << 8 | Int(byte), count + 8)
-                while count >= 6 {
-                    count -= 6
-                    put(bits >> count)
-                }
-            }
-            if count > 0 { put(bits << (6 - count)) }
-            return length
-        }
+        Data(bytes).base64EncodedString(options: [.base64URLAlphabet, .omitPaddingCharacter])
     }
 
     package static func decode(_ text: some Sequence<UInt8>) -> Data? {
         buffer(Array(text)[...]).map { Data($0.readableBytesView) }
     }
 
-    /// Accepts only the canonical encoding, in which the last character's spare bits are zero.
+    /// Accepts only the canonical encoding, in which the last character's spare bits are zero. Every request decodes
+    /// a token, for which Foundation takes almost three times the instructions (docs/internals/dependencies.md).
     static func buffer(_ text: ArraySlice<UInt8>) -> ByteBuffer? {
         var decoded: ByteBuffer = ByteBuffer()
         var (bits, count, isValid): (Int, Int, Bool) = (0, 0, true)
@@ -64,9 +46,7 @@ package enum Base64URL {
     }
 }
 
-package func hex(_ bytes: some Sequence<UInt8>) -> String {
-    bytes.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
-}
+package func hex(_ bytes: some Sequence<UInt8>) -> String { ByteBuffer(bytes: bytes).hexDump(format: .compact) }
 
 /// From the system's secure generator.
 package func randomBytes(_ count: Int) -> [UInt8] { (0..<count).map { _ in UInt8.random(in: .min ... .max) } }
