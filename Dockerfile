@@ -2,7 +2,7 @@
 #   docker build -t roost .
 #   docker run -it --rm --name roost -v roost-demo:/var/lib/roost -p 127.0.0.1:8001-8003:8001-8003 -p 127.0.0.1:9001-9003:9001-9003 roost
 # For servers, dist/build makes a much smaller image: see docs/operating/installing.md.
-FROM swift:6.3-bookworm
+FROM swift:6.3.1-bookworm
 
 WORKDIR /usr/src/roost
 COPY start ./

@@ -15,7 +15,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     # The packages run on the Debian release that built them, or a newer one.
-    container: swift:6.3-bookworm
+    container: swift:6.3.1-bookworm
     steps:
       - uses: actions/checkout@v5
         with:

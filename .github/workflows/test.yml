@@ -14,7 +14,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     container:
-      image: swift:6.3-bookworm
+      image: swift:6.3.1-bookworm
       # The tests mount disks, make namespaces, and leave orphans to be reaped.
       options: --privileged --init
       # A new loop device appears only in the /dev of the host.

@@ -32,8 +32,8 @@ extension DeclaredRead {
 
 /// Encodings as files. A difference means that nodes of two builds no longer understand each other, or that a log on
 /// disk can no longer be read: so what is there changes only together with a new version
-/// (`docs/internals/peer-protocol.md`). `ROOST_REWRITE_VECTORS=1 swift test --filter VectorTests` adds what is new and
-/// replaces what is read otherwise, to be reviewed as a diff. The fuzzer begins with them.
+/// (`docs/internals/peer-protocol.md`). `ROOST_REWRITE_VECTORS=1 swift test --build-system native --filter VectorTests`
+/// adds what is new and replaces what is read otherwise, to be reviewed as a diff. The fuzzer begins with them.
 @Suite("Test vectors")
 struct VectorTests {
     private static let folder = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Vectors")

@@ -11,9 +11,16 @@ from pathlib import Path
 import pytest
 
 REPOSITORY = Path(__file__).resolve().parents[2]
+PINNED = (REPOSITORY / ".swift-version").read_text().strip()
 TOOLS = {
-    # Like SwiftPM, it compiles the modules whose objects are missing.
+    # Like SwiftPM, it compiles the modules whose objects are missing. From 6.4 on, it does so only if it is told to
+    # use the native build system, and otherwise puts its products elsewhere.
     "swift": """
+        if [ "$1" = --version ]; then exec echo "Swift version $VERSION (swift-$VERSION-RELEASE)"; fi
+        case "$VERSION $*" in
+        *"--build-system native"* | 6.3*) ;;
+        *) exec install -D /bin/echo .build/out/Products/Release-linux/roost ;;
+        esac
         for module in RoostChat GRDB RoostCLI; do
             [ $module = RoostCLI ] && flag=-Onone || flag=-O
             [ -e .build/release/$module.build/a.o ] || "$SWIFT_EXEC" -module-name $module $flag
@@ -35,13 +42,15 @@ TOOLS = {
 def checkout(tmp_path, monkeypatch):
     root = tmp_path / "my clone"
     shutil.copytree(REPOSITORY / "dist/toolchain", root / "dist/toolchain")
-    for script in "start", "dist/compile":
-        shutil.copy(REPOSITORY / script, root / script)
+    for file in ".swift-version", "start", "test", "dist/build", "dist/compile", "Fuzz/run", ".ci/environment":
+        (root / file).parent.mkdir(exist_ok=True)
+        shutil.copy(REPOSITORY / file, root / file)
     (root / "usr/bin").mkdir(parents=True)
     for name, commands in TOOLS.items():
         (root / "usr/bin" / name).write_text(f"#!/bin/sh -e\n{commands}\n")
         (root / "usr/bin" / name).chmod(0o755)
     monkeypatch.setenv("PATH", str(root / "usr/bin"), prepend=os.pathsep)
+    monkeypatch.setenv("VERSION", PINNED)
     return root
 
 
@@ -79,6 +88,47 @@ def test_a_failed_build_shows_its_error_and_is_resumed_later(checkout):
     assert compiled(start(checkout)) == {"RoostChat": "optimised"}
 
 
+def test_the_pinned_swift_gets_no_warning(checkout):
+    assert subprocess.run([checkout / "start"], capture_output=True, check=True).stderr == b""
+
+
+def test_a_swift_with_another_default_build_system_builds_the_same_files(checkout, monkeypatch):
+    monkeypatch.setenv("VERSION", "6.4")
+    lines = start(checkout)
+    assert compiled(lines).keys() == {"RoostChat", "GRDB", "RoostCLI"}
+    assert lines[-1] == "up"
+
+
+@pytest.mark.parametrize("script", ["start", "test", "dist/build", "Fuzz/run"])
+def test_an_untested_swift_gets_one_warning_before_the_build(checkout, script):
+    (checkout / "usr/bin/swift").write_text(
+        '#!/bin/sh\n[ "$1" != --version ] || exec echo "Swift version 6.4 (swift-6.4-RELEASE)"\necho building\nexit 1\n')
+    command = [checkout / script, *(["--quick"] if script == "test" else [])]
+    output = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True).stdout
+    warning = f"Warning: this is Swift 6.4, and Roost is tested only with {PINNED}"
+    assert output.count(warning) == 1
+    assert output.index(warning) < output.index("building\n")
+
+
+def test_swiftly_without_the_pinned_swift_is_reported_before_the_build(checkout):
+    (checkout / "usr/bin/swift").write_text("#!/bin/sh\necho that toolchain is not installed\nexit 1\n")
+    result = subprocess.run([checkout / "start"], capture_output=True, text=True)
+    assert result.returncode == 69
+    assert "that toolchain is not installed" in result.stderr and "swiftly install" in result.stderr
+    assert not (checkout / ".build").exists()
+
+
+def test_with_swiftly_the_tests_use_the_pinned_swift_in_any_directory(checkout, tmp_path, monkeypatch):
+    proxies = tmp_path / "proxies"
+    proxies.mkdir()
+    for name in "swiftly", "swiftc":
+        (proxies / name).write_text('#!/bin/sh\n[ -e .swift-version ] && exec usr/bin/swiftc "$@"\n')
+        (proxies / name).chmod(0o755)
+    monkeypatch.setenv("PATH", f"{proxies}:{os.defpath}")
+    command = ["bash", "-c", 'source "$0"; command -v swiftc', checkout / ".ci/environment"]
+    assert subprocess.check_output(command, cwd=tmp_path, text=True) == f"{checkout}/usr/bin/swiftc\n"
+
+
 def test_help_builds_nothing(checkout):
     assert start(checkout, "--help")[0].startswith("usage:")
     assert not (checkout / ".build").exists()
@@ -113,7 +163,11 @@ def test_a_wrong_option_is_refused_before_the_build(checkout, arguments, reason)
 )
 def test_no_compiler_outlives_start(checkout, kill, number, ignored):
     # Like SwiftPM, it gives the compiler a process group of its own.
-    (checkout / "usr/bin/swift").write_text('#!/bin/bash\nset -m\n"$SWIFT_EXEC" -module-name GRDB &\nwait\n')
+    (checkout / "usr/bin/swift").write_text("""#!/bin/bash
+        [ "$1" != --version ] || exec echo "Swift version $VERSION"
+        set -m
+        "$SWIFT_EXEC" -module-name GRDB &
+        wait""")
     swiftc = checkout / "usr/bin/swiftc"
     swiftc.write_text(swiftc.read_text() + f"{ignored}\necho compiling >&2\nexec sleep 300\n")
     # A test that runs in the background ignores SIGINT, and its children would inherit that.

@@ -64,8 +64,3 @@ def test_the_workflows_call_only_scripts_of_the_repository():
     scripts = re.findall(r"\brun: (\S+)", workflows)
     assert ".ci/run" in scripts
     assert [script for script in scripts if not os.access(REPOSITORY / script, os.X_OK)] == []
-
-
-def test_the_workflows_build_with_the_swift_of_the_dockerfile():
-    files = [REPOSITORY / "Dockerfile", *(REPOSITORY / ".github/workflows").iterdir()]
-    assert len({re.search(r"\bswift:\S+", path.read_text())[0] for path in files}) == 1

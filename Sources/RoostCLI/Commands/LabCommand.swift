@@ -49,7 +49,8 @@ package enum LabCommand: String {
             let script = #""$0" roost-lab \#(Release.isOptimised ? "" : "--quick") >&2 && exec "$@""#
             _ = replaceProcess(with: ["/bin/sh", "-c", script, compile, lab] + arguments)
         }
-        let build = lab.hasSuffix("/debug/roost-lab") ? "swift build --product roost-lab" : "dist/compile roost-lab"
+        let debugBuild = "swift build --build-system native --product roost-lab"
+        let build = lab.hasSuffix("/debug/roost-lab") ? debugBuild : "dist/compile roost-lab"
         throw Failure(
             "\(command) needs \(lab), which is missing. Every package has it. In a checkout, build it with: \(build)",
             .unavailable)
