@@ -19,6 +19,9 @@ jobs:
       options: --privileged --init
       # A new loop device appears only in the /dev of the host.
       volumes: ["/dev:/dev"]
+      # The image sets no locale, and the tests have only run with this one.
+      env:
+        LANG: C.UTF-8
     steps:
       - uses: actions/checkout@v5
         with:

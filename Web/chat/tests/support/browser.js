@@ -304,7 +304,8 @@ export class Browser {
 
 /** Starts a driver that announces its port. */
 function launch(Engine, retries = 3) {
-  const driver = spawn(Engine.driver, Engine.options, { stdio: ['ignore', 'pipe', 'ignore'] })
+  const env = { ...process.env, ...Engine.environment }
+  const driver = spawn(Engine.driver, Engine.options, { env, stdio: ['ignore', 'pipe', 'ignore'] })
   return new Promise((resolve, reject) => {
     let said = ''
     // ChromeDriver picks a port that is free in IPv6, and gives up if it is taken in IPv4.

@@ -1,4 +1,5 @@
 import { once } from 'node:events'
+import { userInfo } from 'node:os'
 import { NodeWebSocket } from '../../../../Clients/JavaScript/client/node-websocket.js'
 
 export const ELEMENT = 'element-6066-11e4-a52e-4f735466cecf'
@@ -24,6 +25,8 @@ export class Firefox {
   static driver = process.env.GECKODRIVER ?? 'geckodriver'
   static options = ['--port=0', '--websocket-port=0', '--allow-system-access']
   static announcement = /Listening on [\d.]+:(\d+)/
+  /** Firefox refuses to run as root if one of these paths belongs to another user, as in a container on GitHub. */
+  static environment = { HOME: userInfo().homedir, XDG_RUNTIME_DIR: undefined, XAUTHORITY: undefined }
 
   #call
   #socket
