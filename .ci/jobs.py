@@ -85,7 +85,9 @@ class Runner:
         seconds = time.monotonic() - began
         output = log.read_text(errors="replace")
 
-        has_failed_test = job.report and any(result.outcome == "failed" for result in results_of(report))
+        failures = [result.test for result in results_of(report) if result.outcome == "failed"] if job.report else []
+        # A report that is cut off fails under its own name, which does not say what has gone wrong.
+        has_failed_test = any(test != report.name for test in failures)
         # A runner may crash outside a test, or before it has written its report.
         if (problem and not has_failed_test) or (job.report and not report.exists()):
             reason = f"{problem or 'it wrote no report'}: {output[-300:]}"
@@ -94,7 +96,7 @@ class Runner:
             write_report(own_report, Result(f"{job.name}: the command", "passed", "", seconds))
         with self._lock:
             if not self._is_stopping:
-                has_failed = problem or has_failed_test
+                has_failed = problem or failures
                 print(f"{'FAILED' if has_failed else 'ok':<6}{seconds:7.1f} s  {job.name}", flush=True)
                 print(output if has_failed else "", end="", flush=True)
         return time.monotonic()

@@ -1,6 +1,7 @@
-"""Reads reports: Swift Testing's events (*.jsonl), pytest's JUnit files (*.xml) and our JSON lines (*.results)."""
+"""Reads reports: Swift Testing's events (*.jsonl), JUnit files (*.xml) and the result of a command (*.results)."""
 
 import json
+import re
 from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Literal
@@ -50,18 +51,22 @@ def swift_results(report: Path) -> list[Result]:
 
 def junit_results(report: Path) -> list[Result]:
     def result(case: ElementTree.Element) -> Result:
-        name = f"{case.get('classname')}.{case.get('name')}"
+        # Node gives all tests the same class. The report is named after their file.
+        prefix = f"{report.stem}: " if case.get("classname") == "test" else f"{case.get('classname')}."
+        name = prefix + case.get("name", "")
         seconds = float(case.get("time", 0))
         for problem in case.findall("failure") + case.findall("error"):
             return Result(name, "failed", problem.get("message") or problem.text or "", seconds)
         skip = case.find("skipped")
         return Result(name, "passed", "", seconds) if skip is None else Result(name, "skipped", skip.get("message", ""))
 
-    return [result(case) for case in ElementTree.parse(report).iter("testcase")]
+    # Node copies control characters from names and errors, although XML forbids them.
+    text = re.sub("[\0-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]", "", report.read_text())
+    return [result(case) for case in ElementTree.fromstring(text).iter("testcase")]
 
 
 def own_results(report: Path) -> list[Result]:
-    return [Result(**json.loads(line)) for line in report.read_bytes().splitlines()]
+    return [Result(**json.loads(report.read_bytes()))]
 
 
 READERS = {".jsonl": swift_results, ".xml": junit_results, ".results": own_results}

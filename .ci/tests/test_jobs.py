@@ -62,7 +62,30 @@ def test_a_javascript_test_that_hangs_fails_at_the_time_limit(tmp_path, monkeypa
     file.write_text("""
         import test from 'node:test'
         test('hangs', () => new Promise(() => setInterval(() => {}, 1000)))""")
-    assert {result.outcome for result in run(RUN_TESTS["node"](file), tmp_path)} == {"failed"}
+    results = run(RUN_TESTS["node"](file), tmp_path)
+    assert {result.outcome for result in results} == {"failed"}
+    assert "it did not end within" in results[0].reason
+
+
+@pytest.mark.parametrize(
+    ("body", "outcomes"),
+    [
+        ("throw new Error('at the top')", {"failed"}),
+        ("test('crashes', () => process.kill(process.pid, 'SIGKILL'))", {"failed"}),
+        ("test('exits', () => process.exit(3))", {"failed"}),
+        ("suite('s', () => { before(() => { throw 1 }); test('t', () => {}) })", {"failed"}),
+        ("suite('s', () => { after(() => { throw 1 }); test('t', () => {}) })", {"failed", "passed"}),
+        ("test('outer', async context => { await context.test('t', () => {}); throw 1 })", {"failed", "passed"}),
+        ("suite('s', { skip: 'it lacks a browser' }, () => test('t', () => {}))", {"skipped"}),
+        ("test('skips itself', context => context.skip())", {"skipped"}),
+        ("test.todo('later')", {"skipped"}),
+        (r"test('\0 \x1b[31m \uffff \ud800 <&>', () => {})", {"passed"}),
+    ],
+)
+def test_a_javascript_file_counts_as_it_has_ended(tmp_path, body, outcomes):
+    file = tmp_path / "ends.test.mjs"
+    file.write_text(f"import {{ after, before, suite, test }} from 'node:test'\n{body}")
+    assert {result.outcome for result in run(RUN_TESTS["node"](file), tmp_path)} == outcomes
 
 
 def test_a_python_failure_is_that_of_its_test(tmp_path, capsys):
