@@ -152,24 +152,25 @@ def test_a_wrong_option_is_refused_before_the_build(checkout, arguments, reason)
 
 
 @pytest.mark.parametrize(
-    ("kill", "number", "ignored"),
+    ("kill", "number"),
     [
-        (os.kill, signal.SIGTERM, ""),
-        (os.kill, signal.SIGKILL, ""),
-        (os.killpg, signal.SIGINT, ""),
-        (os.killpg, signal.SIGHUP, ""),
-        (os.killpg, signal.SIGKILL, "trap '' INT"),
+        (os.kill, signal.SIGTERM),
+        (os.kill, signal.SIGKILL),
+        (os.killpg, signal.SIGINT),
+        (os.killpg, signal.SIGHUP),
+        (os.killpg, signal.SIGTERM),
     ],
 )
-def test_no_compiler_outlives_start(checkout, kill, number, ignored):
-    # Like SwiftPM, it gives the compiler a process group of its own.
+def test_no_compiler_outlives_start(checkout, kill, number):
+    # Like SwiftPM, it gives the compiler a process group of its own, and passes on only SIGINT.
     (checkout / "usr/bin/swift").write_text("""#!/bin/bash
         [ "$1" != --version ] || exec echo "Swift version $VERSION"
+        trap 'kill -INT -- -$!; exit 1' INT
         set -m
         "$SWIFT_EXEC" -module-name GRDB &
         wait""")
     swiftc = checkout / "usr/bin/swiftc"
-    swiftc.write_text(swiftc.read_text() + f"{ignored}\necho compiling >&2\nexec sleep 300\n")
+    swiftc.write_text(swiftc.read_text() + "echo compiling >&2\nexec sleep 300\n")
     # A test that runs in the background ignores SIGINT, and its children would inherit that.
     command = ["env", "--default-signal", checkout / "start", "--quick"]
     with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, process_group=0) as process:
