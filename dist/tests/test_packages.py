@@ -135,6 +135,12 @@ class PackageTest(DeployTest):
 
         self.shell("dpkg --purge roost; test -d /var/lib/roost/data; ! curl localhost:9001")
 
+    def test_image_has_what_docker_load_reads(self):
+        (archive,) = PACKAGES.glob("*.oci.tar")
+        version = archive.name.split("-")[1]
+        self.execute("skopeo", "copy", f"docker-archive:{archive}:roost:{version}", "dir:image")
+        self.assertIn("Healthcheck", self.execute("skopeo", "inspect", "--config", "--raw", "dir:image"))
+
     def test_image(self):
         (archive,) = PACKAGES.glob("*.oci.tar")
         config = json.loads(self.execute("skopeo", "inspect", "--config", "--raw", f"oci-archive:{archive}"))["config"]
