@@ -102,7 +102,7 @@ def test_a_swift_with_another_default_build_system_builds_the_same_files(checkou
 @pytest.mark.parametrize("script", ["start", "test", "dist/build", "Fuzz/run"])
 def test_an_untested_swift_gets_one_warning_before_the_build(checkout, script):
     (checkout / "usr/bin/swift").write_text(
-        '#!/bin/sh\n[ "$1" != --version ] || exec echo "Swift version 6.4 (swift-6.4-RELEASE)"\necho building\nexit 1\n')
+        '#!/bin/sh\n[ "$1" != --version ] || exec echo "Swift version 6.4"\necho building\nexit 1\n')
     command = [checkout / script, *(["--quick"] if script == "test" else [])]
     output = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True).stdout
     warning = f"Warning: this is Swift 6.4, and Roost is tested only with {PINNED}"
