@@ -9,14 +9,15 @@ extension RoostClient {
 
     public func profile(token: String) async throws(RoostError) -> Profile { try await get("/api/me", [], token) }
 
+    /// - Parameter notify: the notification level of the conversations that have none of their own.
     @discardableResult
     public func changeProfile(
         name: String?? = nil, avatar: String?? = nil, about: String?? = nil, meta: JSONValue? = nil,
-        hidesReceipts: Bool? = nil, token: String
+        hidesReceipts: Bool? = nil, notify: NotifyLevel? = nil, token: String
     ) async throws(RoostError) -> Profile {
         let fields = [
             "name": name.map(Self.text), "avatar": avatar.map(Self.text), "about": about.map(Self.text), "meta": meta,
-            "hide_receipts": hidesReceipts.map(JSONValue.bool),
+            "hide_receipts": hidesReceipts.map(JSONValue.bool), "notify": notify.map { JSONValue.string($0.name) },
         ]
         return try await submit("PUT", "/api/me", fields, token).decoded()
     }
@@ -35,10 +36,14 @@ extension RoostClient {
     }
 
     /// Deletes the account permanently. It leaves its groups, and its messages are removed, soon afterwards.
-    /// - Parameter password: needed if the account has one. Without it, this throws `password_required`.
-    public func deleteAccount(removingMessages: Bool, password: String? = nil, token: String) async throws(RoostError) {
+    /// - Parameters:
+    ///   - password: needed if the account has one. Without it, this throws `password_required`.
+    ///   - code: needed if the account has a second factor.
+    public func deleteAccount(removingMessages: Bool, password: String? = nil, code: String? = nil, token: String)
+        async throws(RoostError)
+    {
         let target = "/api/me?messages=\(removingMessages ? "remove" : "keep")"
-        try await submit("DELETE", target, ["password": password.map(JSONValue.string)], token, repeatable: false)
+        try await submitOnce("DELETE", target, ["password": password, "code": code], token)
     }
 
     /// Up to 100 users. Those that do not exist are left out.
@@ -73,28 +78,21 @@ extension RoostClient {
     /// - Parameters:
     ///   - ttl: seconds after which new messages disappear.
     ///   - visibility: like `history` and `slowSeconds`, one of the conversation's `rules`.
+    ///   - membersAdd: whether every member may add people and make invite links, or only the owner and admins.
     @discardableResult
     public func changeConversation(
         _ id: ConversationID, name: String?? = nil, avatar: String?? = nil, description: String?? = nil,
         ttl: UInt32?? = nil, visibility: ConversationRules.Visibility? = nil, history: ConversationRules.History? = nil,
-        slowSeconds: UInt32? = nil, token: String
+        slowSeconds: UInt32? = nil, membersAdd: Bool? = nil, token: String
     ) async throws(RoostError) -> Conversation {
         let seconds: JSONValue? = ttl.map { $0.map(JSONValue.count) ?? .null }
         let fields: [String: JSONValue?] = [
             "name": name.map(Self.text), "avatar": avatar.map(Self.text), "ttl": seconds,
             "description": description.map(Self.text),
             "visibility": visibility.map { .string($0.name) }, "history": history.map { .string($0.name) },
-            "slow_seconds": slowSeconds.map(JSONValue.count),
+            "slow_seconds": slowSeconds.map(JSONValue.count), "members_add": membersAdd.map(JSONValue.bool),
         ]
         return try await submit("PUT", "/api/conversations/\(id)", fields, token).decoded()
-    }
-
-    /// Lets every member add people and make invite links, or only the owner and admins.
-    @discardableResult
-    public func changeConversation(_ id: ConversationID, membersAdd: Bool, token: String) async throws(RoostError)
-        -> Conversation
-    {
-        try await submit("PUT", "/api/conversations/\(id)", ["members_add": .bool(membersAdd)], token).decoded()
     }
 
     /// The user's own settings for a conversation, also for one that they have left.
@@ -204,7 +202,7 @@ extension RoostClient {
         }
     }
 
-    private func page<Entry: Decodable>(
+    func page<Entry: Decodable>(
         of id: ConversationID, _ query: [(String, String?)], _ size: Int, _ token: String
     ) async throws(RoostError) -> [Entry] {
         try await get("/api/conversations/\(id)/messages", query + [("size", String(size))], token)

@@ -82,16 +82,20 @@ public final class RoostClient: Sendable {
     }
 
     /// - Parameters:
+    ///   - code: for an account with a second factor, a code from its authenticator or a recovery code.
     ///   - device: restricts the token to this device. Nil makes it valid for all.
     ///   - former: the previous token, even if expired. With it, other people's password guesses cannot slow this
     ///     login.
-    /// - Throws: `unauthorized` if the name or password is wrong, or the account is disabled.
+    /// - Throws: `unauthorized` if the name or password is wrong, or the account is disabled. With a second factor also
+    ///   `codeRequired`, `wrongCode`, or `rateLimited` after several wrong codes.
     public func login(
-        _ credentials: Credentials, device: DeviceID? = nil, former: AccessToken? = nil
+        _ credentials: Credentials, code: String? = nil, device: DeviceID? = nil, former: AccessToken? = nil
     ) async throws(RoostError) -> AccessToken {
-        let fields = ["username": credentials.username, "password": credentials.password, "device_id": device?.text]
-        return try await submit("POST", "/api/login", fields.mapValues { $0.map(JSONValue.string) }, former?.token)
-            .decoded()
+        let fields = [
+            "username": credentials.username, "password": credentials.password, "code": code, "device_id": device?.text,
+        ].mapValues { $0.map(JSONValue.string) }
+        // A code works only once, so a request with one is not sent to a second node.
+        return try await submit("POST", "/api/login", fields, former?.token, repeatable: code == nil).decoded()
     }
 
     public func user(named name: String, token: String) async throws(RoostError) -> User {
@@ -150,11 +154,12 @@ public final class RoostClient: Sendable {
     // MARK: Reading
 
     /// Up to 100 messages, newest first. With `after`, oldest first, starting after that `seq`.
+    /// - Parameter line: narrows the page to one thread, or to the part of the conversation outside threads.
     public func history(
-        of id: ConversationID, before: UInt64? = nil, after: UInt64? = nil, size: Int = 50, token: String
+        of id: ConversationID, in line: MessageLine = .all, before: UInt64? = nil, after: UInt64? = nil, size: Int = 50,
+        token: String
     ) async throws(RoostError) -> [StoredMessage] {
-        let query = [("size", String(size)), ("before", before?.description), ("after", after?.description)]
-        return try await get("/api/conversations/\(id)/messages", query, token)
+        try await page(of: id, line.query + [("before", before?.description), ("after", after?.description)], size, token)
     }
 
     /// Messages in the user's conversations sent at or after `since` (UNIX seconds), oldest first within each. Pass the

@@ -40,14 +40,10 @@ extension Messenger {
     // MARK: Signing in
 
     /// Signs in and connects. Any stored data of another user is removed.
-    /// - Throws: `codeRequired` if the account has a second factor, and `totpRequired` if it has to add one first.
-    public func logIn(username: String, password: String) async throws(RoostError) {
-        let credentials = Credentials(username: username, password: password)
-        try await logIn(with: client.login(credentials, device: device, former: tokens.current))
-    }
-
-    /// Signs in with a code of the account's second factor, or with a recovery code.
-    public func logIn(username: String, password: String, code: String) async throws(RoostError) {
+    /// - Parameter code: a code of the account's second factor, or a recovery code.
+    /// - Throws: `codeRequired` if the account has a second factor and `code` is nil, and `totpRequired` if it has to
+    ///   add one first.
+    public func logIn(username: String, password: String, code: String? = nil) async throws(RoostError) {
         let credentials = Credentials(username: username, password: password)
         try await logIn(with: client.login(credentials, code: code, device: device, former: tokens.current))
     }

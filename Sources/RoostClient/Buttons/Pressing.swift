@@ -1,4 +1,3 @@
-internal import NIOCore
 public import RoostModel
 public import RoostProtocol
 
@@ -9,15 +8,6 @@ extension ClientChange.Kind {
     ///   press is refused.
     public static func press(_ button: String, revision: UInt64? = nil) -> Self {
         .extended(ExtensionChange(ButtonPress(button, revision: revision)))
-    }
-}
-
-extension RoostSession {
-    /// Sends a text with buttons, and waits until it is committed.
-    public func send(_ text: String, buttons: Buttons, to target: SendTarget) async throws(RoostError) -> Accepted {
-        var details = MessageDetails()
-        details.buttons = buttons
-        return try await submit(content: JSONText { $0.value(text) }.bytes, to: target, details: details).accepted()
     }
 }
 

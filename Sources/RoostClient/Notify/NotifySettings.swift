@@ -4,24 +4,20 @@ public import RoostModel
 /// followed threads and reminders are pushed and count in the badge. With nodes before version 1.4, these requests fail
 /// with `unsupported`.
 extension RoostClient {
-    @discardableResult
-    public func changeProfile(notify: NotifyLevel, token: String) async throws(RoostError) -> Profile {
-        try await setLevel(notify, at: "/api/me", token).decoded()
-    }
-
-    /// - Parameter notify: nil makes the conversation follow the account's level.
+    /// Sets a conversation's level. This is not one of the other settings' parameters, because nil is a value here: it
+    /// makes the conversation follow the account's level.
     @discardableResult
     public func changeSettings(of id: ConversationID, notify: NotifyLevel?, token: String) async throws(RoostError)
         -> Conversation
     {
-        try await setLevel(notify, at: "/api/conversations/\(id)/me", token).decoded()
+        try await setLevel(notify, of: id, token).decoded()
     }
 
-    fileprivate func setLevel(_ level: NotifyLevel?, at path: String, _ token: String) async throws(RoostError)
+    fileprivate func setLevel(_ level: NotifyLevel?, of id: ConversationID, _ token: String) async throws(RoostError)
         -> APIResponse
     {
         let name = level.map { JSONValue.string($0.name) } ?? JSONValue.null
-        let response = try await submit("PUT", path, ["notify": name], token)
+        let response = try await submit("PUT", "/api/conversations/\(id)/me", ["notify": name], token)
         // A node before version 1.4 ignores the field, and leaves it out of its response.
         guard try (response.decoded() as JSONValue)["notify"] != nil else {
             throw RoostError(.unsupported, "notify needs nodes of version 1.4: upgrade the cluster")
@@ -67,7 +63,7 @@ extension LiveChat {
     /// connection.
     public func changeSettings(notify: NotifyLevel?) async throws(RoostError) {
         let record: ConversationRecord = try await messenger.call { client, token throws(RoostError) in
-            try await client.setLevel(notify, at: "/api/conversations/\(id)/me", token).decoded()
+            try await client.setLevel(notify, of: id, token).decoded()
         }
         messenger.change { $0.receive(record) }
     }

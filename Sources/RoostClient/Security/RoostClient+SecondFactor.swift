@@ -1,5 +1,4 @@
 internal import Foundation
-public import RoostModel
 
 /// A second factor that is being set up, and waits to be confirmed with its first code.
 public struct PendingFactor: Sendable, Equatable, Decodable {
@@ -27,17 +26,6 @@ public struct ConfirmedFactor: Sendable, Equatable, Decodable {
 }
 
 extension RoostClient {
-    /// Logs in with a code from the account's authenticator, or with a recovery code.
-    /// - Throws: `unauthorized`, `wrongCode`, or `rateLimited` after several wrong codes.
-    public func login(
-        _ credentials: Credentials, code: String, device: DeviceID? = nil, former: AccessToken? = nil
-    ) async throws(RoostError) -> AccessToken {
-        let fields = [
-            "username": credentials.username, "password": credentials.password, "code": code, "device_id": device?.text,
-        ]
-        return try await submitOnce("POST", "/api/login", fields, former?.token).decoded()
-    }
-
     /// Begins to add or replace a second factor. Nothing changes until `confirmSecondFactor`.
     /// - Parameter code: a code of the factor that is to be replaced.
     public func beginSecondFactor(password: String, code: String? = nil, token: String) async throws(RoostError)
@@ -55,18 +43,10 @@ extension RoostClient {
         try await submitOnce("DELETE", "/api/me/totp", ["password": password, "code": code], token)
     }
 
-    /// Permanently deletes an account that has a second factor.
-    public func deleteAccount(removingMessages: Bool, password: String? = nil, code: String, token: String)
-        async throws(RoostError)
-    {
-        let target = "/api/me?messages=\(removingMessages ? "remove" : "keep")"
-        try await submitOnce("DELETE", target, ["password": password, "code": code], token)
-    }
-
     /// Sends a request without retries. A code works only once, so a request that may have arrived is not sent to
     /// another node.
     @discardableResult
-    private func submitOnce(
+    func submitOnce(
         _ method: String, _ target: String, _ fields: [String: String?], _ token: String?
     ) async throws(RoostError) -> APIResponse {
         try await submit(method, target, fields.mapValues { $0.map(JSONValue.string) }, token, repeatable: false)

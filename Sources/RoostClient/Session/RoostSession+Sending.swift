@@ -10,14 +10,15 @@ extension RoostSession {
     ///   - poll: a poll whose question is the text.
     /// - Throws: `unsupported` for a reply in a thread or a poll if the nodes are older than version 1.2.
     public func send(
-        _ text: String, attachments: [Attachment] = [], to target: SendTarget, thread: UInt64? = nil,
-        alsoInMain: Bool = false, poll: Poll? = nil, preview: LinkPreview? = nil
+        _ text: String, attachments: [Attachment] = [], buttons: Buttons? = nil, to target: SendTarget,
+        thread: UInt64? = nil, alsoInMain: Bool = false, poll: Poll? = nil, preview: LinkPreview? = nil
     ) async throws(RoostError) -> Accepted {
         if thread != nil || poll != nil { try await requireThreads() }
         var content = ByteBuffer()
         content.writeJSON(string: text)
         var details = MessageDetails(attachments: attachments)
         details.thread = ThreadReply(thread, alsoInMain: alsoInMain)
+        details.buttons = buttons
         details.poll = poll
         details.preview = preview
         return try await submit(content: content, to: target, details: details.isEmpty ? nil : details).accepted()

@@ -51,18 +51,6 @@ typealias ThreadRecord = ThreadStatus<MessageRecord>
 
 /// Requests about threads. Except for `history`, they throw `unsupported` at a node before version 1.2.
 extension RoostClient {
-    /// Returns a page of history like `history(of:before:after:size:token:)`, but only of one thread, or of the main
-    /// line, which is the part of the conversation outside threads.
-    public func history(
-        of id: ConversationID, in line: MessageLine, before: UInt64? = nil, after: UInt64? = nil, size: Int = 50,
-        token: String
-    ) async throws(RoostError) -> [StoredMessage] {
-        let place: [(String, String?)] = [("before", before?.description), ("after", after?.description)]
-        let all: [StoredMessage] = try await page(of: id, line.query + place, size, events: false, token)
-        // Nodes before version 1.2 ignore the parameters that select the line, so the page is filtered here too.
-        return all.filter { line.has($0) }
-    }
-
     /// Returns the thread that a message begins or is in, even if the thread has no replies yet.
     public func thread(_ seq: UInt64, in id: ConversationID, token: String) async throws(RoostError)
         -> ThreadStatus<StoredMessage>
