@@ -137,18 +137,20 @@ extension RoostClient {
     public func pinnedMessages(in id: ConversationID, before: UInt64? = nil, size: Int = 50, token: String)
         async throws(RoostError) -> [StoredMessage]
     {
-        try Self.selected(await page(of: id, [("pinned", "true"), ("before", before?.description)], size, token)) {
-            $0.isPinned
-        }
+        let query = [("pinned", "true"), ("before", before?.description)]
+        let found: [StoredMessage] = try await page(of: id, query, size, token)
+        // A message may be unpinned or deleted while the node reads the page.
+        return found.filter(\.isPinned)
     }
 
     /// Up to 100 messages with attachments, newest first.
     public func messagesWithFiles(in id: ConversationID, before: UInt64? = nil, size: Int = 50, token: String)
         async throws(RoostError) -> [StoredMessage]
     {
-        try Self.selected(await page(of: id, [("files", "true"), ("before", before?.description)], size, token)) {
-            !$0.attachments.isEmpty
-        }
+        let query = [("files", "true"), ("before", before?.description)]
+        let found: [StoredMessage] = try await page(of: id, query, size, token)
+        // A message may be deleted while the node reads the page.
+        return found.filter { !$0.attachments.isEmpty }
     }
 
     /// Up to 100 messages in which others mention the user or everybody, also in threads. They are newest first, or
@@ -157,49 +159,22 @@ extension RoostClient {
         in id: ConversationID, before: UInt64? = nil, after: UInt64? = nil, size: Int = 50, token: String
     ) async throws(RoostError) -> [StoredMessage] {
         let place: [(String, String?)] = [("before", before?.description), ("after", after?.description)]
-        let found: [StoredMessage] = try await page(of: id, place + [("mentions", "true")], size, token)
-        // Nodes before version 1.2 answer with all messages.
-        guard found.allSatisfy({ !$0.mentions.isEmpty }) else {
-            throw RoostError(.unsupported, "the list of mentions needs nodes of version 1.2: upgrade the cluster")
-        }
-        return found
+        return try await page(of: id, place + [("mentions", "true")], size, token)
     }
 
-    /// Who has last pinned or unpinned each message: up to 100 changes, newest first. It needs nodes of version 1.2.
+    /// Who has last pinned or unpinned each message: up to 100 changes, newest first.
     public func pinChanges(in id: ConversationID, before: UInt64? = nil, size: Int = 50, token: String)
         async throws(RoostError) -> [PinChange]
     {
         try await page(of: id, [("pin_changes", "true"), ("before", before?.description)], size, token)
     }
 
-    /// A node of version 1.0 ignores what is asked for, and answers with all messages.
-    private static func selected(_ page: [StoredMessage], by isWanted: (StoredMessage) -> Bool) throws(RoostError)
-        -> [StoredMessage]
-    {
-        guard page.allSatisfy({ $0.isDeleted || isWanted($0) }) else {
-            throw RoostError(.unavailable, "the cluster has to be upgraded from 1.0 for this", retryable: true)
-        }
-        return page.filter(isWanted)
-    }
-
-    /// Like `history`, with the conversation's own events between the messages. A cluster gives no events until its
-    /// last node is upgraded from 1.0.
+    /// Like `history`, with the conversation's own events between the messages.
     public func timeline(
         of id: ConversationID, before: UInt64? = nil, after: UInt64? = nil, size: Int = 50, token: String
     ) async throws(RoostError) -> [TimelineEntry] {
         let place = [("before", before?.description), ("after", after?.description)]
-        return try await page(of: id, place, size, events: true, token)
-    }
-
-    func page<Entry: Decodable>(
-        of id: ConversationID, _ place: [(String, String?)], _ size: Int, events: Bool, _ token: String
-    ) async throws(RoostError) -> [Entry] {
-        do {
-            return try await page(of: id, place + [("events", events ? "true" : nil)], size, token)
-        } catch {
-            guard events, error.status == 503 else { throw error }
-            return try await page(of: id, place, size, token)
-        }
+        return try await page(of: id, place + [("events", "true")], size, token)
     }
 
     func page<Entry: Decodable>(

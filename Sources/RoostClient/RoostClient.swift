@@ -106,7 +106,7 @@ public final class RoostClient: Sendable {
 
     /// Makes a conversation of type `group`, `channel`, `direct` or `self`. The caller becomes its owner.
     /// - Parameter id: makes trying again safe; chosen here where nil (direct and self ones have none to choose).
-    /// - Parameter rules: like `description`, only for groups and channels. Both need nodes of version 1.2.
+    /// - Parameter rules: like `description`, only for groups and channels.
     public func createConversation(
         type: ConversationType, name: String? = nil, description: String? = nil, rules: ConversationRules? = nil,
         users: [UserID], id: ConversationID? = nil, token: String

@@ -45,8 +45,8 @@ public struct RoostError: Error, Sendable, Equatable, CustomStringConvertible {
         public static let closed = Code(rawValue: "closed")
         /// The device's store can't be opened or written.
         public static let storage = Code(rawValue: "storage")
-        /// The nodes are too old for this.
-        public static let unsupported = Code(rawValue: "unsupported")
+        /// The node is older than version 1.5. A session ends with this, and does not connect again by itself.
+        public static let nodeTooOld = Code(rawValue: "node_too_old")
         /// The other side, or the caller, broke the protocol.
         public static let `protocol` = Code(rawValue: "protocol")
     }
@@ -73,4 +73,10 @@ public struct RoostError: Error, Sendable, Equatable, CustomStringConvertible {
     }
 
     public var description: String { "\(detail) (\(code))" }
+
+    /// Rule 2.13 of docs/internals/sdk-behaviour.md says how such a node is recognised.
+    static func nodeTooOld(status: Int? = nil) -> RoostError {
+        let detail = "this SDK needs Roost 1.5 or later, and the node is older: upgrade the nodes first"
+        return RoostError(.nodeTooOld, detail, status: status)
+    }
 }

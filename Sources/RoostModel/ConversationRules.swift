@@ -34,18 +34,14 @@ public struct ConversationRules: Sendable, Equatable {
     /// The seconds that an ordinary member must wait between two messages. 0 turns this slow mode off.
     public var slowSeconds: UInt32
     /// Whether every member may add people and make invite links.
-    public var membersAdd: Bool = false
+    public var membersAdd: Bool
 
-    public init(visibility: Visibility = .private, history: History = .joined, slowSeconds: UInt32 = 0) {
+    public init(
+        visibility: Visibility = .private, history: History = .joined, slowSeconds: UInt32 = 0, membersAdd: Bool = false
+    ) {
         self.visibility = visibility
         self.history = history
         self.slowSeconds = slowSeconds
-    }
-
-    public init(
-        visibility: Visibility = .private, history: History = .joined, slowSeconds: UInt32 = 0, membersAdd: Bool
-    ) {
-        self.init(visibility: visibility, history: history, slowSeconds: slowSeconds)
         self.membersAdd = membersAdd
     }
 }

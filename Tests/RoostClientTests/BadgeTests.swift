@@ -59,15 +59,4 @@ import Testing
         _ = state.see(id, upTo: nil)
         #expect(state.summary(of: id)?.badge == 1)
     }
-
-    @Test func aNodeThatIgnoresTheLevelIsUnsupported() async throws {
-        let server = try await TestServer(answering: #"{"id":"\#(id)"}"#, route: { _ in nil })
-        let client = try RoostClient(servers: [server.url])
-        let error = await #expect(throws: RoostError.self) {
-            try await client.changeSettings(of: id, notify: .mentions, token: "t.o.k")
-        }
-        #expect(error?.code == .unsupported)
-        await client.shutdown()
-        await server.close()
-    }
 }

@@ -33,8 +33,6 @@ import Testing
             (#""state":"new","removed":[]"#, "new", false),
             (#""state":"new","removed":["\#(MachineHarness.conversation)"]"#, "new", true),
             (#""state":"new","reset":true"#, "new", true),
-            // A node before version 1.2 ignores `since`.
-            (#""unknown":1"#, nil, true),
         ] as [(String, String?, Bool)])
     func whatHasLeftTheListIsAskedAboutBeforeTheStateIsStored(_ fields: String, _ state: String?, _ hasLeft: Bool)
         async throws

@@ -63,10 +63,16 @@ struct MachineHarness {
         }
     }
 
-    static let welcome = ServerFrame.welcome(
-        WelcomeFrame(
+    /// The features that every node names in its `welcome`.
+    static let features = ["buttons", "calls", "changes", "lean", "notices", "polls", "signals", "state", "streams"]
+
+    static var welcome: ServerFrame {
+        var frame = WelcomeFrame(
             session: SessionID(1), node: "node-1", user: UserID(.zero), device: DeviceID(validated: "d"), heartbeat: 30,
-            maxFrame: 65_536, window: 4, nodes: []))
+            maxFrame: 65_536, window: 4, nodes: [])
+        frame.features = features
+        return .welcome(frame)
+    }
 
     /// Dialled, upgraded and welcomed.
     mutating func open(cluster: String? = nil) {

@@ -8,7 +8,7 @@ import Testing
 
 @testable import RoostClient
 
-/// What the shared vectors leave out: the session, the store, and clusters that do not offer `state`.
+/// What the shared vectors leave out: the session and the store.
 @Suite(.timeLimit(.minutes(5))) @MainActor final class RevisionTests {
     private nonisolated static let id: ConversationID = MachineHarness.conversation
     private nonisolated static let bob = UserID(MachineHarness.id(2).uuid)
@@ -33,18 +33,17 @@ import Testing
         ConversationRecord(id: id, type: "group", members: [], lastSeq: lastSeq, unread: 0, revision: revision)
     }
 
-    private func state(offersState: Bool = true) -> ChatState {
+    private func state() -> ChatState {
         var state = ChatState(me: me)
-        state.offersState = offersState
         state.receive(group())
         state.timelines[id] = Timeline()
         return state
     }
 
     /// Gives a messenger a session that has stored and acknowledged the message 1.
-    private func withSession(
-        features: [String], messages: String = "[]", _ body: (Messenger, TestConnection) async throws -> Void
-    ) async throws {
+    private func withSession(messages: String = "[]", _ body: (Messenger, TestConnection) async throws -> Void)
+        async throws
+    {
         let server = try await TestServer(
             answering: "[]",
             route: { $0.contains("/messages") ? messages : $0.contains("limit=") ? #"{"conversations":[]}"# : nil })
@@ -54,7 +53,7 @@ import Testing
         messenger.change { $0.receive(group()) }
         await messenger.resume()
         let node: TestConnection = try await server.connection()
-        node.welcome(window: 256, features: features)
+        node.welcome(window: 256)
         node.write(ByteBuffer(string: #"{"op":"message","n":1,\#(Self.fields(1, "first", #","revision":1"#))}"#))
         #expect(await node.nextAck() == 1)
         try await body(messenger, node)
@@ -67,10 +66,8 @@ import Testing
         try await messenger.store.messages(in: id).map(\.content?.stringValue)
     }
 
-    // MARK: With `state`
-
     @Test func anUpdateIsStoredWhenItIsAcknowledged() async throws {
-        try await withSession(features: ["state"]) { messenger, node throws in
+        try await withSession { messenger, node throws in
             #expect(node.head.uri.hasSuffix(",state"))
             node.write(ByteBuffer(string: change(2, #""kind":"edit","target":1"#)))
             #expect(await node.nextAck() == 2)
@@ -84,7 +81,7 @@ import Testing
     }
 
     @Test func aReloadEmptiesTheStoreInItsPlaceAmongTheMessages() async throws {
-        try await withSession(features: ["state"]) { messenger, node throws in
+        try await withSession { messenger, node throws in
             node.write(ReloadFrame(id).text)
             node.write(ByteBuffer(string: #"{"op":"message","n":2,\#(Self.fields(2, "second"))}"#))
             #expect(await node.nextAck() == 2)
@@ -94,7 +91,7 @@ import Testing
 
     @Test func aClosedChatIsStoredAgainAfterAReload() async throws {
         let page: String = "[{\(Self.fields(1, "edited", #","revision":2"#))}]"
-        try await withSession(features: ["state"], messages: page) { messenger, node throws in
+        try await withSession(messages: page) { messenger, node throws in
             node.write(ReloadFrame(id).text)
             node.write(ByteBuffer(string: #"{"op":"message","n":2,\#(Self.fields(2, "second"))}"#))
             #expect(await node.nextAck() == 2)
@@ -137,36 +134,19 @@ import Testing
         #expect(state.person(Self.bob).name == "Bob")
     }
 
-    // MARK: Without `state`
-
-    /// The session's node is new and gives a revision, but the node that answers the call is old and gives none.
-    @Test(
-        arguments: [
-            ("[{\(fields(1, "fetched"))}]", ["fetched"]), ("[]", [nil]), ("the call fails", []),
-        ] as [(String, [String?])])
-    func aChangeIsAcknowledgedWhenItsMessageIsFetched(answer: String, stored: [String?]) async throws {
-        try await withSession(features: [], messages: answer) { messenger, node throws in
-            node.write(ByteBuffer(string: change(2, #""kind":"edit","target":1"#)))
-            #expect(await node.nextAck() == 2)
-            #expect(try await storedTexts(messenger) == stored)
-        }
-    }
-
-    @Test(arguments: [false, true]) func onlyWithoutStateIsAnythingFetched(offersState: Bool) throws {
-        let events: [(frame: String, seqs: Set<UInt64>?)] = [
-            (#"{"op":"message",\#(Self.fields(5, "plain"))}"#, nil),
-            (#"{"op":"message",\#(Self.fields(5, "reply", #","thread":1"#))}"#, [1]),
-            (#"{"op":"message",\#(Self.fields(5, "mention", #","mentions":["all"]"#))}"#, []),
-            (change(5, #""kind":"delete","target":2,"thread":1"#), [1, 2]),
-            (#"{"op":"receipts","conversation_id":"\#(id)","marks":[{"user_id":"\#(me)","read":1}]}"#, []),
-            (change(5, #""kind":"members""#), []),
+    @Test func noEventMakesTheDeviceFetchWhatNodesSendByThemselves() throws {
+        let frames: [String] = [
+            #"{"op":"message",\#(Self.fields(5, "plain"))}"#,
+            #"{"op":"message",\#(Self.fields(5, "reply", #","thread":1"#))}"#,
+            #"{"op":"message",\#(Self.fields(5, "mention", #","mentions":["all"]"#))}"#,
+            change(5, #""kind":"delete","target":2,"thread":1"#),
+            #"{"op":"receipts","conversation_id":"\#(id)","marks":[{"user_id":"\#(me)","read":1}]}"#,
+            change(5, #""kind":"members""#),
         ]
-        for (frame, seqs) in events {
-            var state: ChatState = state(offersState: offersState)
+        for frame in frames {
+            var state: ChatState = state()
             try state.receive(frame: ByteBuffer(string: frame))
-            #expect(state.outdated[id] == (offersState ? nil : seqs), "\(frame)")
-            #expect(state.effects.toFetch.contains(id) == (!offersState && seqs != nil), "\(frame)")
-            #expect(state.effects.toReload.contains(id) == (!offersState && frame.contains("members")), "\(frame)")
+            #expect(state.effects.toFetch.isEmpty && state.effects.toReload.isEmpty, "\(frame)")
         }
     }
 
@@ -209,8 +189,6 @@ import Testing
         told.unread = 4
         messenger.change { $0.receive(told) }
         #expect(chat.conversation.readSeq == 3 && chat.conversation.unread == 1)
-        #expect(messenger.state.missing(in: id).isEmpty)
-        messenger.state.offersState = true
         #expect(messenger.state.missing(in: id) == [1])
         await messenger.saved()
         await messenger.client.shutdown()

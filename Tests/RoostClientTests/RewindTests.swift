@@ -27,7 +27,7 @@ import Testing
         var frame = WelcomeFrame(
             session: SessionID(1), node: "test", user: UserID(.zero), device: DeviceID(validated: "d"),
             heartbeat: 3_600, maxFrame: 65_536, window: 256, nodes: [], clusterID: "same")
-        frame.features = ["state"]
+        frame.features = MachineHarness.features
         frame.rewound = rewound
         return frame
     }

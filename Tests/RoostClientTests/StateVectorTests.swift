@@ -28,7 +28,7 @@ import Testing
 
     private func openChat(_ conversation: JSONValue? = nil, line: MessageLine = .all) throws -> ChatState {
         var state = ChatState(me: ann, hasThreads: line == .main)
-        (state.now, state.offersState) = (1_000, true)
+        state.now = 1_000
         state.receive(try group(conversation))
         state.timelines[id] = Timeline(line)
         return state

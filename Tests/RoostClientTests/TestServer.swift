@@ -115,7 +115,9 @@ final class TestConnection: Sendable {
     }
 
     /// With the longest heartbeat, as this server sends none.
-    func welcome(window: Int = 4, time: Int64? = nil, nodes: [String] = [], features: [String] = []) {
+    func welcome(
+        window: Int = 4, time: Int64? = nil, nodes: [String] = [], features: [String] = MachineHarness.features
+    ) {
         var frame = WelcomeFrame(
             session: SessionID(1), node: "test", user: UserID(.zero), device: DeviceID(validated: "d"),
             heartbeat: 3_600, maxFrame: 65_536, window: window, nodes: nodes)

@@ -104,24 +104,6 @@ import Testing
         var state: ChatState = ChatState(me: ann, stored: try await store.contents())
         state.timelines[id] = Timeline()
         state.timelines[id]?.prepend(try await store.messages(in: id), hasOlder: false)
-        state.offersState = true
         #expect(state.missing(in: id) == [1, 2])
-    }
-
-    @Test func aNodeOfVersion1Point1GetsNoReplyAndNoPoll() async throws {
-        let server: TestServer = try await TestServer(refusingWith: .notFound)
-        let client: RoostClient = try RoostClient(servers: [server.url])
-        let token: AccessToken = AccessToken(token: "t.o.k", userID: ann, expiresIn: 60)
-        let session: RoostSession = await client.connect(.token(token), device: DeviceID(validated: "bot"))
-        for (thread, poll) in [(1, nil), (nil, Poll(options: ["a", "b"]))] as [(UInt64?, Poll?)] {
-            let error: RoostError? = await #expect(throws: RoostError.self) {
-                try await session.send("hi", to: .conversation(id), thread: thread, poll: poll)
-            }
-            #expect(error?.code == .unsupported)
-        }
-        #expect(try await client.preview(of: "https://example.org", token: token.token) == nil)
-        await session.close()
-        await client.shutdown()
-        await server.close()
     }
 }

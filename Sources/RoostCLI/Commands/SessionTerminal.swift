@@ -263,7 +263,6 @@ struct SessionTerminal {
         content.writeJSON(string: text)
         var details: MessageDetails = MessageDetails(mentions: TerminalLine.mentions(in: text, of: chat.members))
         add(&details)
-        if details.thread != nil || details.poll != nil { try await session.requireThreads() }
         return await session.submit(content: content, to: chat.target, details: details)
     }
 

@@ -148,8 +148,7 @@ public struct ChatSummary: Identifiable, Equatable, Sendable {
     public let notify: NotifyLevel?
     /// A summary of the messages that the user has scheduled in this conversation, or nil if there are none.
     public let scheduled: ScheduledSummary?
-    /// The revision of the last copy of the conversation that a node has sent. It is 0 until all nodes have version
-    /// 1.3.
+    /// The revision of the last copy of the conversation that a node has sent.
     public let revision: UInt64
     public let typing: [ChatUser]
     /// When the muting ends, or nil unless the conversation is muted.

@@ -73,8 +73,7 @@ public final class LiveChat: Identifiable {
     /// becomes of it.
     /// - Parameters:
     ///   - thread: the seq of the message in whose thread the new message is a reply.
-    ///   - poll: a poll whose question is the text. Like a reply in a thread, a poll fails with `unsupported` at a node
-    ///     before version 1.2.
+    ///   - poll: a poll whose question is the text.
     /// - Throws: `overloaded` if too much is waiting to be sent, or an error that says what is wrong with the message.
     @discardableResult
     public func send(
@@ -170,8 +169,6 @@ public final class LiveChat: Identifiable {
     {
         guard !message.isDeleted else { throw RoostError(.unknownMessage, "the message is deleted") }
         var operation = OperationRecord(op: op, conversation: message.conversation, seq: seq(of: message))
-        operation.thread = message.thread
-        operation.alsoInMain = message.isAlsoInMain ? true : nil
         fill(&operation)
         guard operation.seq == nil else { return try messenger.perform(operation) }
         let target = messenger.state.pendingRecord(message.id.message)

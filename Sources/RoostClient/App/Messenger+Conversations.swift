@@ -125,7 +125,7 @@ extension Messenger {
         let events = state.hasEvents && line.root == nil && !query.contains { $0.0 == "seqs" }
         let reloads = state.reloads[id]
         let page: [MessageRecord.Entry] = try await call { client, token throws(RoostError) in
-            try await client.page(of: id, query + line.query, size, events: events, token)
+            try await client.page(of: id, query + line.query + [("events", events ? "true" : nil)], size, token)
         }
         guard reloads == state.reloads[id] else { return try await history(of: id, query, in: line, size: size) }
         return change { $0.loaded(page.map(\.record), in: id) }

@@ -18,9 +18,8 @@ extension Messenger {
             case conversations, people, removed, state, reset, incomplete, notify, cursor = "next_cursor"
         }
 
-        /// Whether this first page has only changes, and does not begin the whole list. Nodes before version 1.2 ignore
-        /// `since`, and return no `state`.
-        func hasOnlyChanges(since: String?) -> Bool { since != nil && state != nil && reset != true }
+        /// Whether this first page has only changes, and does not begin the whole list.
+        func hasOnlyChanges(since: String?) -> Bool { since != nil && reset != true }
     }
 
     /// What the pages of one refresh of the list have said.
@@ -139,8 +138,6 @@ extension Messenger {
         var next: String? = cursor == nil && !page.hasOnlyChanges(since: since) ? page.cursor : nil
         for _ in 0..<Self.maxPages where next != nil {
             let more: Page = try await get("conversations", form + [("cursor", next), ("pinned", "true")])
-            // Nodes before version 1.2 ignore `pinned`, and list all conversations.
-            guard more.conversations.allSatisfy({ $0.pinned == true }) else { break }
             page.conversations += more.conversations
             page.people = (page.people ?? []) + (more.people ?? [])
             page.incomplete = page.incomplete ?? more.incomplete

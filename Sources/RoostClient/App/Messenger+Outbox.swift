@@ -146,10 +146,6 @@ extension Messenger {
                 let chosenAt = madeAt.flatMap { Int64(exactly: ($0 * 1e6).rounded()) }
                 let restores = messenger.restores
                 do throws(RoostError) {
-                    let isReplyOrPoll = operation.isSend && (operation.thread != nil || operation.poll != nil)
-                    if isReplyOrPoll, messenger.state.conversations[operation.conversation]?.threadUnread == nil {
-                        try await session.requireThreads()
-                    }
                     _ = await session.submitRaw(
                         try Self.frame(of: operation), isUnsent: isUnsent, chosenAt: chosenAt, restores: restores)
                 } catch {

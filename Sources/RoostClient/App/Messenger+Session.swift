@@ -194,13 +194,13 @@ extension Messenger {
             }
             while !Task.isCancelled, let batch = try await opened.nextBatch(), !Task.isCancelled {
                 take(batch)
-                await fetchOutdatedMessages()
                 // Asking for the next batch acknowledges this one, so this batch must be stored first.
                 await saved(evenIfItFails: true)
             }
         } catch {
             if !Task.isCancelled {
                 lastError = error
+                if error.code == .nodeTooOld { offlineReason = error.detail }
                 disconnect(error.code == .replaced ? .replaced : error.code == .unauthorized ? .signedOut : .suspended)
                 if error.code == .unauthorized {
                     account.token = nil
@@ -245,7 +245,8 @@ extension Messenger {
     private var startPoint: SessionStart {
         if let since = account.since { return .at(since) }
         guard account.cluster != nil else { return .now }
-        // Nodes of version 1.0 do not send their time, so the device continues a minute before its newest message.
+        // A store that was filled at a node of version 1.0 has no time, so the device continues a minute before its
+        // newest message.
         return .at(max(0, (state.conversations.values.compactMap(\.lastMessage?.sentAt).max() ?? 0) - 60))
     }
 
@@ -301,7 +302,7 @@ extension Messenger {
             save([.account(account)])
         case .connected:
             offlineReason = nil
-            if lastError?.code == .signOnRequired { lastError = nil }
+            if [.signOnRequired, .nodeTooOld].contains(lastError?.code) { lastError = nil }
             become(.online)
             link.watched = []
             link.lookedUp = []
@@ -313,9 +314,6 @@ extension Messenger {
         // level.
         case .signal(.user(let frame)) where frame.user == state.me:
             start(.notify, replacing: true) { try await $0.insist($0.loadNotifyLevel) }
-            start(.blocks, replacing: true) { try await $0.insist($0.loadBlocked) }
-        // After a block, nodes before version 1.2 send only the direct conversation again.
-        case .conversation(let told) where told.type == "direct" && state.offersState != true:
             start(.blocks, replacing: true) { try await $0.insist($0.loadBlocked) }
         case .presenceRefused(let users): link.unwatchable = Set(users)
         case .signal(.typing(let frame)):
@@ -344,7 +342,6 @@ extension ChatState {
         switch item {
         // A frame that can't be read belongs to a newer protocol, and is ignored.
         case .frame(let text): try? receive(frame: text)
-        case .features(let names): offersState = names.contains("state")
         // Presence is forgotten here and not after the batch, because the same batch may go on with presence from the
         // next connection, which a node sends only once.
         case .notice(.disconnected): forgetPresenceAndTyping()

@@ -90,11 +90,13 @@ public struct Conversation: Sendable, Equatable, Decodable {
     @OrEmpty public var threadUnread: Int
     /// How many of the unread replies in followed threads mention the user or everybody.
     @OrEmpty public var threadMentions: Int
+    /// The unread messages of the main line and of the followed threads, each counted once.
+    @OrEmpty public var totalUnread: Int
     /// In a group or channel, the part of `totalUnread` that counts under the level `mentions`.
     @OrEmpty public var priorityUnread: Int
     /// Nil unless the user has scheduled messages here.
     public let scheduled: ScheduledSummary?
-    /// Of two copies, the one with the higher revision is newer. It is 0 until all nodes have version 1.3.
+    /// Of two copies, the one with the higher revision is newer.
     @OrEmpty public var revision: UInt64
     public let lastMessage: StoredMessage?
     /// UNIX seconds.
@@ -109,15 +111,10 @@ public struct Conversation: Sendable, Equatable, Decodable {
     @OrEmpty private var history: String
     private let slowSeconds: UInt32?
     private let membersAdd: Bool?
-    private let total: Int?
     @OrEmpty private var level: String
 
     /// Nil if it follows the account's level.
     public var notify: NotifyLevel? { NotifyLevel(name: level) }
-
-    /// The unread messages of the main line and of the followed threads, each counted once. Nodes before version 1.3
-    /// do not tell it, so a reply that is in both is then counted twice.
-    public var totalUnread: Int { total ?? unread &+ threadUnread }
 
     public var rules: ConversationRules {
         ConversationRules(
@@ -130,7 +127,7 @@ public struct Conversation: Sendable, Equatable, Decodable {
         case avatar, description, ttl, unread, mentions, isArchived = "archived", isPinned = "pinned"
         case readSeq = "read_seq", lastMessage = "last_message", mutedUntil = "muted_until"
         case clearedTo = "cleared_to", hasLeft = "left", threadUnread = "thread_unread"
-        case threadMentions = "thread_mentions", total = "total_unread", revision
+        case threadMentions = "thread_mentions", totalUnread = "total_unread", revision
         case priorityUnread = "priority_unread", level = "notify", scheduled
         case visibility, history, slowSeconds = "slow_seconds", membersAdd = "members_add", silencedUntil =
             "silenced_until"
@@ -163,8 +160,7 @@ public struct ConversationSettings: Sendable, Equatable, Decodable {
 public struct ConversationPage: Sendable, Equatable, Decodable {
     public let conversations: [Conversation]
     public let nextCursor: String?
-    /// What to pass as `since` next time, once you have all pages. Only the first page has it, and nodes before version
-    /// 1.2 give none: they ignore `since`.
+    /// What to pass as `since` next time, once you have all pages. Only the first page has it.
     public let state: String?
     private let removedIDs: [ConversationID]?
     private let reset: Bool?
@@ -230,7 +226,7 @@ public struct StoredMessage: Sendable, Equatable, Decodable {
     public let agent: String?
     /// Its sender has scheduled it.
     @OrEmpty public var isScheduled: Bool
-    /// Of two copies, the one with the higher revision is newer. Nodes before version 1.3 give 0.
+    /// Of two copies, the one with the higher revision is newer.
     @OrEmpty public var revision: UInt64
     private let repliesRecord: RepliesRecord?
     private let pollRecord: PollRecord?

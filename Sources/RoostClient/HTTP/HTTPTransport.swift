@@ -15,6 +15,8 @@ public struct APIResponse: Sendable {
     public let body: [UInt8]
     /// The `Retry-After` header.
     public let retryAfterMilliseconds: Int?
+    /// Every response of a node has this header since version 1.5.
+    var hasCacheControl: Bool = true
     public var isSuccess: Bool { (200..<300).contains(status) }
 }
 
@@ -148,7 +150,8 @@ package struct HTTPTransport: Sendable {
         return APIResponse(
             status: response.status,
             body: isPacked ? try response.body.gunzipped(maxBytes: maxBody) : Array(response.body.readableBytesView),
-            retryAfterMilliseconds: seconds.map { min($0, 3_600) * 1_000 })
+            retryAfterMilliseconds: seconds.map { min($0, 3_600) * 1_000 },
+            hasCacheControl: response.head.headers.contains(name: "cache-control"))
     }
 
     private static func neverSent(_ error: any Error) -> Bool {
@@ -189,6 +192,9 @@ package enum APICoding {
 
     package static func error(of answer: APIResponse) -> RoostError {
         let problem = try? JSONDecoder().decode(Problem.self, from: Data(answer.body))
+        if answer.status == 404, problem?.code == "not_found", !answer.hasCacheControl {
+            return .nodeTooOld(status: 404)
+        }
         let code: RoostError.Code =
             switch (answer.status, problem?.code) {
             case (401, _): .unauthorized

@@ -1,8 +1,7 @@
 public import RoostModel
 
 /// Requests that set notification levels. With the level `mentions`, only direct messages, mentions, replies in
-/// followed threads and reminders are pushed and count in the badge. With nodes before version 1.4, these requests fail
-/// with `unsupported`.
+/// followed threads and reminders are pushed and count in the badge.
 extension RoostClient {
     /// Sets a conversation's level. This is not one of the other settings' parameters, because nil is a value here: it
     /// makes the conversation follow the account's level.
@@ -17,12 +16,7 @@ extension RoostClient {
         -> APIResponse
     {
         let name = level.map { JSONValue.string($0.name) } ?? JSONValue.null
-        let response = try await submit("PUT", "/api/conversations/\(id)/me", ["notify": name], token)
-        // A node before version 1.4 ignores the field, and leaves it out of its response.
-        guard try (response.decoded() as JSONValue)["notify"] != nil else {
-            throw RoostError(.unsupported, "notify needs nodes of version 1.4: upgrade the cluster")
-        }
-        return response
+        return try await submit("PUT", "/api/conversations/\(id)/me", ["notify": name], token)
     }
 }
 

@@ -7,8 +7,7 @@ extension RoostClient {
         do throws(RoostError) {
             return try await submit("POST", "/api/previews", ["url": .string(url)], token).decoded() as LinkPreview
         } catch {
-            // Nodes before version 1.2 have no previews, and also respond with 404.
-            guard error.status == 404 || error.status == 422 else { throw error }
+            guard error.code.rawValue == "previews_off" || error.status == 422 else { throw error }
             return nil
         }
     }

@@ -24,11 +24,6 @@ extension RoostClient {
     private func set(_ field: String, to value: some JSONWritable, _ token: String) async throws(RoostError) -> Profile
     {
         let json: JSONValue? = try? APICoding.value(JSONValue.self, of: JSONText { $0.value(value) }.bytes)
-        let response = try await submit("PUT", "/api/me", [field: json ?? JSONValue.null], token)
-        // A node before version 1.3 ignores the field, and has no `quiet` in its response.
-        guard try (response.decoded() as JSONValue)["quiet"] != nil else {
-            throw RoostError(.unsupported, "\(field) needs nodes of version 1.3: upgrade the cluster")
-        }
-        return try response.decoded()
+        return try await submit("PUT", "/api/me", [field: json ?? JSONValue.null], token).decoded()
     }
 }

@@ -19,7 +19,7 @@ extension ConversationRecord {
     var shownUnread: Int { hasLeft ? 0 : min(unread ?? 0, ownMark?.unseen ?? .max) }
     var shownTotalUnread: Int { hasLeft ? 0 : shownUnread &+ unreadOnlyInThreads }
 
-    /// The number of unread replies that appear only in threads. Nodes before version 1.3 send no `totalUnread`, so
+    /// The number of unread replies that appear only in threads. A store of version 1.2 has no `totalUnread`, so
     /// `threadUnread` stands in for it.
     private var unreadOnlyInThreads: Int { totalUnread.map { max(0, $0 &- (unread ?? 0)) } ?? threadUnread ?? 0 }
 

@@ -40,11 +40,10 @@ extension MessageRecord {
 
     /// Returns the message with an operation applied that a node has accepted under `seq`. A copy whose revision has
     /// reached that seq includes the operation already, and is returned unchanged.
-    /// - Parameter hasRevisions: whether the cluster sends revisions, so that older copies can be told from newer ones.
-    func showing(_ operation: OperationRecord, acceptedAs seq: UInt64, at time: Double, hasRevisions: Bool) -> Self {
+    func showing(_ operation: OperationRecord, acceptedAs seq: UInt64, at time: Double) -> Self {
         guard seq > revision ?? 0 else { return self }
         var next = showing(operation, at: time)
-        if hasRevisions, next != self { next.acceptedSeq = max(seq, acceptedSeq ?? 0) }
+        if next != self { next.acceptedSeq = max(seq, acceptedSeq ?? 0) }
         return next
     }
 }

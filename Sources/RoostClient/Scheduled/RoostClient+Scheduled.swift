@@ -3,7 +3,7 @@ internal import NIOCore
 public import RoostModel
 internal import RoostProtocol
 
-/// Requests for scheduled messages. With nodes before version 1.4, they fail with `unsupported`.
+/// Requests for scheduled messages.
 extension RoostClient {
     /// Has the cluster send a message later, whether or not the user is connected then.
     /// - Parameters:
@@ -32,7 +32,7 @@ extension RoostClient {
     }
 
     public func scheduledMessages(token: String) async throws(RoostError) -> ScheduledList {
-        do { return try await get("/api/scheduled", [], token) } catch { throw Self.explained(error) }
+        try await get("/api/scheduled", [], token)
     }
 
     /// Changes the values that are given, and keeps the rest. A message that has failed is scheduled again, and needs a
@@ -63,13 +63,6 @@ extension RoostClient {
         async throws(RoostError) -> APIResponse
     {
         let path = "/api/conversations/\(message.conversation)/scheduled/\(message.id)"
-        do { return try await submit(method, path, body, token) } catch { throw Self.explained(error) }
-    }
-
-    /// Turns the 404 of a node without these routes into `unsupported`. A node that has the routes says in its 404
-    /// which thing is unknown, with a code such as `unknown_conversation`.
-    private static func explained(_ error: RoostError) -> RoostError {
-        guard error.status == 404, !error.code.rawValue.hasPrefix("unknown_") else { return error }
-        return RoostError(.unsupported, "scheduled messages need nodes of version 1.4: upgrade the cluster")
+        return try await submit(method, path, body, token)
     }
 }

@@ -7,8 +7,7 @@ struct ClusterClock: Sendable {
 
     mutating func set(_ time: Int64, now: UInt64) { last = (time, now) }
 
-    /// Notes that the cluster's time is at least `time`. Such lower bounds are all that is known if a node does not
-    /// send its time.
+    /// Notes that the cluster's time is at least `time`. That corrects an estimate that has fallen behind.
     mutating func passed(_ time: Int64, now: UInt64) {
         if time > self.time(now: now) ?? .min { set(time, now: now) }
     }
@@ -34,7 +33,6 @@ struct Bookmark: Sendable {
     private var isCaughtUp = false
     /// All messages up to this time have arrived.
     private var arrivedTo: Int64?
-    private var newest: Int64 = 0
 
     init(_ start: SessionStart) { first = start }
 
@@ -55,16 +53,13 @@ struct Bookmark: Sendable {
     }
 
     mutating func arrived(sentAt: Int64) {
-        saw(sentAt)
         if isCaughtUp { arrivedTo = max(sentAt, arrivedTo ?? .min) }
     }
-
-    mutating func saw(_ sentAt: Int64) { newest = max(newest, sentAt) }
 
     /// Returns the start for the next connection.
     /// - Parameter oldestWaiting: the time of the oldest message that the application has not finished handling.
     func start(oldestWaiting: Int64?) -> SessionStart {
-        guard let complete = arrivedTo ?? (hadSession && first == .now ? newest : nil) else { return first }
+        guard let complete = arrivedTo else { return first }
         let since = Self.seconds(min(complete, oldestWaiting ?? .max)) - Self.late
         if case .at(let began) = first, began > since { return first }
         return .at(max(0, since))

@@ -376,6 +376,7 @@ package struct ConnectionMachine: Sendable {
         guard case .open(let since, let welcomed) = phase else { return }
         switch frame {
         case .welcome(let welcome):
+            guard welcome.features.contains("notices") else { return stop(.nodeTooOld(), into: &actions) }
             phase = .open(since: since, welcomed: true)
             liveness.welcomed(heartbeat: UInt64(max(1, min(welcome.heartbeat, 3_600))) * 1_000)
             isLimited = welcome.isLimited
@@ -426,7 +427,6 @@ package struct ConnectionMachine: Sendable {
                 known.note(accepted.seq, in: accepted.conversation, alias: send.target)
             }
             clock.passed(accepted.sentAt, now: now)
-            bookmark.saw(accepted.sentAt)
             newestSeen.advance(
                 to: NewestSeen(conversation: accepted.conversation, seq: accepted.seq, sentAt: accepted.sentAt))
             outbox.pump(now: now, into: &actions)

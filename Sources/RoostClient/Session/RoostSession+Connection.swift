@@ -77,6 +77,8 @@ extension RoostSession {
             let events = ConnectionMachine.Event.all(in: frame)
             if case .received(.welcome(let welcome))? = events.last { learn(welcome.nodes, own: welcome.nodeURL) }
             for event in events { machine.receive(event, now: time, into: &actions) }
+            // After the `welcome` of a node that is too old, none of its frames may reach the store.
+            if machine.isStopped { break }
             guard journal != nil else { continue }
             if restores != machine.restores { journal?.forgetSeqs() }
             journal?.add(frame, events, watched: machine.watched, token: token?.token)

@@ -8,12 +8,10 @@ extension RoostSession {
     /// - Parameters:
     ///   - thread: the seq of the message in whose thread the new message is a reply.
     ///   - poll: a poll whose question is the text.
-    /// - Throws: `unsupported` for a reply in a thread or a poll if the nodes are older than version 1.2.
     public func send(
         _ text: String, attachments: [Attachment] = [], buttons: Buttons? = nil, to target: SendTarget,
         thread: UInt64? = nil, alsoInMain: Bool = false, poll: Poll? = nil, preview: LinkPreview? = nil
     ) async throws(RoostError) -> Accepted {
-        if thread != nil || poll != nil { try await requireThreads() }
         var content = ByteBuffer()
         content.writeJSON(string: text)
         var details = MessageDetails(attachments: attachments)

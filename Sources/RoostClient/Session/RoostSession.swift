@@ -25,8 +25,6 @@ public actor RoostSession {
     var promises: [MessageID: EventLoopPromise<Accepted>] = [:]
     var journal: SessionJournal?
     var halts: [MessagePlace: AsyncStream<Void>.Continuation] = [:]
-    /// A node has answered that it knows threads and polls.
-    var hasSeenThreads: Bool = false
     private var wakeTask: Scheduled<Void>?
     private var wakeAt: UInt64?
     var consumer: CheckedContinuation<Void, Never>?

@@ -7,8 +7,6 @@ internal import RoostProtocol
 struct SessionJournal: Sendable {
     enum Item: Sendable {
         case frame(ByteBuffer)
-        /// The features that the cluster offers, according to the `welcome` frame that begins a connection.
-        case features([String])
         case notice(SessionNotice)
         case presence(UserPresence)
         /// A node has responded to a subscription to presence. It watches the listed users, except the refused ones.
@@ -49,9 +47,7 @@ struct SessionJournal: Sendable {
         _ frame: ByteBuffer, _ events: [ConnectionMachine.Event], watched: PresenceSubscription, token: String? = nil
     ) {
         switch events.last {
-        case .received(.welcome(let welcome))?:
-            nodes = Array(welcome.nodes.prefix(RoostClient.maxLearnt))
-            items.append(.features(welcome.features))
+        case .received(.welcome(let welcome))?: nodes = Array(welcome.nodes.prefix(RoostClient.maxLearnt))
         case .received(.subscribed(let frame))?:
             items.append(.subscribed(frame.id == watched.id ? watched.users : nil, refused: frame.refused))
         case .received(.presence(let news))?:

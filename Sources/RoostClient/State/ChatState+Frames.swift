@@ -27,12 +27,10 @@ extension ChatState {
         var from: UInt64?
         var to: UInt64?
         var kind: String?
-        var target: UInt64?
-        var thread: UInt64?
 
         private enum CodingKeys: String, CodingKey {
             case op, n, id = "conversation_id", conversation, left, user, users = "user_ids", marks, seq, offset, text
-            case from, to, kind, target, thread
+            case from, to, kind
         }
     }
 
@@ -64,9 +62,7 @@ extension ChatState {
             if frame.n != nil { effects.spared.insert(id) }
         case ("changed", let id?):
             reach(frame.seq ?? 0, in: id)
-            fetchUnlessTold([frame.target, frame.thread], in: id)
             guard frame.kind == "members" || frame.kind == "conversation" else { return }
-            if offersState == false { reload(id) }
             if frame.kind == "members" { effects.memberNews.insert(id) }
             if hasEvents { receive(event: try APICoding.value(MessageRecord.Entry.self, of: text).record) }
         case ("conversation", _):
@@ -96,7 +92,6 @@ extension ChatState {
                         PersonRecord(
                             id: mark.user, deliveredSeq: mark.delivered, readSeq: mark.read, missed: mark.missed))
                 }
-                if mark.user == me, mark.read ?? 0 > conversations[id]?.readSeq ?? 0 { fetchUnlessTold([], in: id) }
             }
         case ("skipped", let id?): if let from = frame.from, let to = frame.to, from <= to { remove(from...to, in: id) }
         case ("append", let id?):

@@ -48,11 +48,6 @@ struct ChatState: Sendable {
     /// How many bytes have been sent of the file that is being uploaded, and the message that the file belongs to.
     private(set) var upload: (message: MessageID, bytes: Int)?
     private(set) var growing = GrowingTexts()
-    /// Whether nodes send a new copy of each message or conversation that changes. The value is nil until a
-    /// connection's `welcome` frame has said so.
-    var offersState: Bool?
-    /// The seqs of changed messages that have to be fetched, because the nodes send no new copies.
-    var outdated: [ConversationID: Set<UInt64>] = [:]
     /// Counts the calls of `reload` for each conversation. A page that was requested before the last reload is out of
     /// date.
     private(set) var reloads: [ConversationID: Int] = [:]
@@ -109,7 +104,7 @@ struct ChatState: Sendable {
 
     /// Returns the seqs of the messages that an open chat or thread still has to fetch.
     func missing(in id: ConversationID, thread root: UInt64? = nil) -> [UInt64] {
-        self[id, root]?.missing(at: now, needsRevisions: offersState == true) ?? []
+        self[id, root]?.missing(at: now) ?? []
     }
 
     // MARK: What nodes tell
@@ -126,7 +121,6 @@ struct ChatState: Sendable {
         typing[id]?.removeAll { $0 == message.sender }
         let addition: StoreWrite = message.sentAt < restoredAt ? .extend(message) : .add(message)
         effects.writes.append(message.seq > emptiedAt[id] ?? 0 ? addition : .correct([message]))
-        if !message.isPlain || message.mentions.names(me) { fetchUnlessTold([message.thread], in: id) }
         guard let known = conversations[id] else { return reach(message.seq, in: id) }
         let isAcceptance = told.revision == 0
         // The acceptance of the user's own message may arrive before earlier messages of others, which have yet to be
@@ -305,7 +299,6 @@ struct ChatState: Sendable {
         remembered = RememberedCopies()
         growing = GrowingTexts()
         leftUnknown = [:]
-        outdated = [:]
         timelines = timelines.mapValues(\.emptied)
         people = [:]
         blocked = []
@@ -364,10 +357,7 @@ struct ChatState: Sendable {
 
     private mutating func accepted(_ operation: OperationRecord, of place: MessagePlace, seq: UInt64, sentAt: Double) {
         let id = place.conversation
-        let hasRevisions = offersState == true
-        func show(_ copy: MessageRecord) -> MessageRecord {
-            copy.showing(operation, acceptedAs: seq, at: sentAt, hasRevisions: hasRevisions)
-        }
+        func show(_ copy: MessageRecord) -> MessageRecord { copy.showing(operation, acceptedAs: seq, at: sentAt) }
         if let copy = remembered[place] { remembered.remember(show(copy)) }
         timelines[id]?.update(place.seq, show)
         update(id) {
@@ -375,9 +365,8 @@ struct ChatState: Sendable {
             if seq == $0.lastSeq + 1 { $0.lastSeq = seq }
         }
         if operation.op == "edit" || operation.op == "delete" { endStream(at: place) }
-        effects.writes.append(.accepted(operation, of: place, seq: seq, sentAt: sentAt, hasRevisions: hasRevisions))
+        effects.writes.append(.accepted(operation, of: place, seq: seq, sentAt: sentAt))
         effects.changed.insert(id)
-        fetchUnlessTold([place.seq, operation.thread], in: id)
     }
 
     /// Handles a node's refusal of an operation. A refused message stays, so that the user sees that it failed. Any

@@ -64,8 +64,7 @@ struct ConversationRecord: Codable, Equatable, Sendable {
     /// The number of unread messages. It is nil in a copy from a node that could not look up the counts.
     var unread: Int?
     var mentions: Int?
-    /// The number of unread replies in followed threads. It is nil until a node of version 1.2 or later has sent the
-    /// conversation.
+    /// The number of unread replies in followed threads.
     var threadUnread: Int?
     var threadMentions: Int?
     var totalUnread: Int?
@@ -73,8 +72,7 @@ struct ConversationRecord: Codable, Equatable, Sendable {
     var priorityUnread: Int?
     var notify: String?
     var scheduled: ScheduledSummary?
-    /// Orders the copies of this conversation. It is nil in copies from nodes before version 1.3, and in those that an
-    /// earlier version of this library has stored.
+    /// Orders the copies of this conversation. It is nil in those that version 1.2 or earlier has stored.
     var revision: UInt64?
     /// The revision of the last copy that had `members`.
     @OrZero var membersRevision: UInt64 = 0

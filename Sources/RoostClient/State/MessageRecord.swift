@@ -37,8 +37,8 @@ struct MessageRecord: Codable, Equatable, Sendable {
     var call: CallSummary?
     var buttons: Buttons?, agent: String?
     var scheduled: Bool?
-    /// Orders the copies of this message. Nodes before version 1.3 send no revision. The user's own message has 0 until
-    /// a node has sent a copy of it.
+    /// Orders the copies of this message. It is nil in those that version 1.2 or earlier has stored. The user's own
+    /// message has 0 until a node has sent a copy of it.
     var revision: UInt64?
     /// The event, such as somebody joining, if this record is not a message but stands for that event among the
     /// messages.
@@ -92,8 +92,8 @@ struct MessageRecord: Codable, Equatable, Sendable {
         return rest
     }
 
-    /// Returns the copy with the higher revision, or `later` if the revisions are equal. While a cluster is upgraded,
-    /// new nodes send the seq as the revision and old nodes send none, so those two cases count as equal.
+    /// Returns the copy with the higher revision, or `later` if the revisions are equal. A copy that was stored
+    /// without a revision counts as unchanged since it was sent.
     func newer(_ later: Self) -> Self { later.rank >= rank ? later : self }
 
     /// A copy that shows an accepted change ranks just below the node's copy of that change.

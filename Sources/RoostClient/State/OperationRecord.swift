@@ -23,8 +23,7 @@ struct OperationRecord: Codable, Equatable, Sendable {
     var interrupted: Bool?
     var emoji: [String]?
     var pinned: Bool?
-    /// The thread that a message replies in, and whether it is also shown outside that thread. In a change such as an
-    /// edit, both describe the changed message, and the session does not send them.
+    /// The thread that a message replies in, and whether it is also shown outside that thread.
     var thread: UInt64?, alsoInMain: Bool?
     var poll: PollRecord?
     var options: [Int]?

@@ -37,12 +37,11 @@ struct Timeline: Sendable {
         return empty
     }
 
-    /// Returns the seqs that have to be fetched: messages that were erased before they had expired, messages without a
-    /// revision, and the messages that loaded ones reply to.
-    func missing(at now: Double, needsRevisions: Bool) -> [UInt64] {
+    /// Returns the seqs that have to be fetched: messages that were erased before they had expired, messages that were
+    /// stored without a revision, and the messages that loaded ones reply to.
+    func missing(at now: Double) -> [UInt64] {
         let outdated = messages.filter {
-            $0.erased == true && !$0.hasExpired(at: now)
-                || needsRevisions && $0.revision == nil && $0.event == nil && quoted[$0.seq] == nil
+            $0.erased == true && !$0.hasExpired(at: now) || $0.revision == nil && $0.event == nil && quoted[$0.seq] == nil
         }
         let repliedTo: Set<UInt64> = Set(messages.compactMap(\.replyTo) + [line.root].compactMap { $0 })
         return outdated.map(\.seq) + repliedTo.filter { quoted[$0] == nil && self[$0] == nil }.sorted()

@@ -53,7 +53,7 @@ enum StoreWrite: Sendable {
     case page([MessageRecord], before: UInt64?, isMainLine: Bool = false)
     /// Replaces older stored copies of these messages. Messages that are not stored yet are not added.
     case correct([MessageRecord])
-    case accepted(OperationRecord, of: MessagePlace, seq: UInt64, sentAt: Double, hasRevisions: Bool = false)
+    case accepted(OperationRecord, of: MessagePlace, seq: UInt64, sentAt: Double)
     case remove(ConversationID, ClosedRange<UInt64>)
     /// Removes the name and the avatar from the conversation's events before the given one.
     case replaceNames(by: MessagePlace)
@@ -242,9 +242,9 @@ struct ChatStore: Sendable {
             for told in page {
                 if let held = try message(at: told.place, db), held != told { try put(held.newer(told), db) }
             }
-        case .accepted(let operation, let place, let seq, let sentAt, let hasRevisions):
+        case .accepted(let operation, let place, let seq, let sentAt):
             if let held = try message(at: place, db) {
-                try put(held.showing(operation, acceptedAs: seq, at: sentAt, hasRevisions: hasRevisions), db)
+                try put(held.showing(operation, acceptedAs: seq, at: sentAt), db)
             }
         case .remove(let id, let seqs):
             try db.execute(

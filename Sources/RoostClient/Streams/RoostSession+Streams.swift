@@ -24,7 +24,6 @@ extension RoostSession {
         _ pieces: Pieces, to target: SendTarget, type: String = "text", replyTo: UInt64? = nil,
         thread: UInt64? = nil, alsoInMain: Bool = false, mayBeStopped: Bool = true, id: MessageID = ClientIDs.message()
     ) async throws -> StreamedAnswer where Pieces.Element == String {
-        if thread != nil { try await requireThreads() }
         var details = MessageDetails(replyTo: replyTo, stream: .open)
         details.thread = ThreadReply(thread, alsoInMain: alsoInMain)
         let begun = try await submit(

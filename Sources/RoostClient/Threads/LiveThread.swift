@@ -105,8 +105,7 @@ public final class LiveThread: Identifiable {
 extension LiveChat {
     /// Opens the thread that a message begins or is in. The thread shows what is stored, and loads the rest in the
     /// background. All who open it get the same object, and each of them must close it.
-    /// - Throws: `unknown_message`, or `unsupported` at a node before version 1.2. If the message is not loaded, it
-    ///   also throws when no node can be asked about it.
+    /// - Throws: `unknown_message`. If the message is not loaded, it also throws when no node can be asked about it.
     public func thread(_ seq: UInt64) async throws(RoostError) -> LiveThread {
         let root: UInt64 = try await root(of: seq)
         guard let loaded = messenger.state.timelines[id], messenger.chats[id] === self else {
@@ -130,18 +129,9 @@ extension LiveChat {
 
     private func root(of seq: UInt64) async throws(RoostError) -> UInt64 {
         if threads[seq] != nil { return seq }
-        let known = messenger.state.timelines[id]?.lookUp(seq)
-        if let known, known.thread != nil || messenger.state.conversations[id]?.threadUnread != nil {
-            return known.thread ?? seq
-        }
-        do throws(RoostError) {
-            return try await messenger.call { client, token throws(RoostError) in
-                try await client.thread(seq, in: id, token: token).seq
-            }
-        } catch {
-            // A former member may still read the replies.
-            guard known != nil, error.retryable || error.code == .notMember else { throw error }
-            return seq
+        if let known = messenger.state.timelines[id]?.lookUp(seq) { return known.thread ?? seq }
+        return try await messenger.call { client, token throws(RoostError) in
+            try await client.thread(seq, in: id, token: token).seq
         }
     }
 }

@@ -6,7 +6,6 @@ extension Messenger {
     public var threadUnread: Int { conversations.reduce(0) { $0 + $1.threadUnread } }
 
     /// Loads the threads that the user follows, and keeps that list up to date until it is closed.
-    /// - Throws: `unsupported` at a node before version 1.2, or the error of the failed request.
     public func threads(onlyUnread: Bool = false) async throws(RoostError) -> LiveThreadList {
         let list = LiveThreadList(onlyUnread: onlyUnread, messenger: self)
         let asked = link.threadNewsCount

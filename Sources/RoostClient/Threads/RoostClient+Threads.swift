@@ -49,7 +49,7 @@ public struct ThreadStatusPage<Root: Decodable & Equatable & Sendable>: Decodabl
 
 typealias ThreadRecord = ThreadStatus<MessageRecord>
 
-/// Requests about threads. Except for `history`, they throw `unsupported` at a node before version 1.2.
+/// Requests about threads.
 extension RoostClient {
     /// Returns the thread that a message begins or is in, even if the thread has no replies yet.
     public func thread(_ seq: UInt64, in id: ConversationID, token: String) async throws(RoostError)
@@ -76,7 +76,7 @@ extension RoostClient {
 
     /// Marks all threads of all conversations as read.
     public func markThreadsRead(token: String) async throws(RoostError) {
-        do { try await submit("POST", "/api/threads/read", [:], token) } catch { throw Self.explained(error) }
+        try await submit("POST", "/api/threads/read", [:], token)
     }
 
     /// - Parameter following: whether the user follows the thread from now on, or nil to leave that unchanged.
@@ -84,41 +84,19 @@ extension RoostClient {
         async throws(RoostError) -> ThreadStatus<Root>
     {
         let path = "/api/conversations/\(id)/threads/\(seq)"
-        do throws(RoostError) {
-            guard let following else { return try await get(path, [], token) }
-            return try await submit("PUT", path + "/me", ["following": .bool(following)], token).decoded()
-        } catch { throw Self.explained(error) }
+        guard let following else { return try await get(path, [], token) }
+        return try await submit("PUT", path + "/me", ["following": .bool(following)], token).decoded()
     }
 
     func threadPage<Root>(onlyUnread: Bool, cursor: String?, limit: Int, _ token: String) async throws(RoostError)
         -> ThreadStatusPage<Root>
     {
         let query: [(String, String?)] = [("limit", "\(limit)"), ("cursor", cursor), ("unread", "\(onlyUnread)")]
-        do { return try await get("/api/threads", query, token) } catch { throw Self.explained(error) }
-    }
-
-    private static func explained(_ error: RoostError) -> RoostError {
-        guard error.status == 404, error.code != .unknownMessage, error.code != .unknownConversation else {
-            return error
-        }
-        return RoostError(.unsupported, "threads and polls need nodes of version 1.2: upgrade the cluster", status: 404)
+        return try await get("/api/threads", query, token)
     }
 }
 
 extension RoostSession {
-    /// Throws `unsupported` if the node is older than version 1.2, because such a node would treat a reply in a thread
-    /// or a poll as a plain message. If no node responds, this does not throw, so that the message is not held up.
-    package func requireThreads() async throws(RoostError) {
-        guard !hasSeenThreads else { return }
-        do throws(RoostError) {
-            // An old node responds with 404 even before the session has a token.
-            _ = try await client.threads(limit: 1, token: token?.token ?? "")
-            hasSeenThreads = true
-        } catch {
-            if error.code == .unsupported { throw error }
-        }
-    }
-
     /// Writes a read mark at once, if there is a connection.
     func write(_ read: ClientRead) {
         if machine.isOpen { connection?.write([read.text]) }

@@ -19,7 +19,7 @@ public struct WelcomeFrame: TextFrame, Sendable, Equatable {
     public var clusterID: String?
     /// The cluster's time, in microseconds since 1970. A device's own clock may be wrong.
     public var time: Int64?
-    /// The features of sessions that all nodes offer. Nodes before version 1.3 name none.
+    /// The features of sessions that the node offers.
     public var features: [String] = []
     /// The node reaches no majority of its cluster, so messages may wait. The session ends when that changes.
     public var isLimited: Bool = false
