@@ -28,15 +28,6 @@ import Testing
         #expect(throws: RoostError.self) { try OutgoingSend(edit, id: id) }
     }
 
-    @Test func onlyWhatNoNodeReadsIsRepaired() throws {
-        let strict = ByteBuffer(string: #" { "a" : 1.50, "b" : "\ud83d\ude00" }"#)
-        #expect(try JSONRepair.repaired(strict) == strict)
-        let cut = ByteBuffer(bytes: Array("\"hi 😀".utf8.dropLast()) + Array("\"".utf8))
-        #expect(try JSONRepair.repaired(cut) == ByteBuffer(string: "\"hi \u{fffd}\""))
-        let long = ByteBuffer(string: "[\"NaN\", 0.5\(String(repeating: "0", count: 300))]")
-        #expect(try JSONRepair.repaired(long) == ByteBuffer(string: "[\"NaN\", 0.5]"))
-    }
-
     @Test func twoSpellingsOfAnEmojiAreOneReaction() throws {
         let emoji = ["❤\u{fe0f}", "❤", "👍", "👍\u{fe0f}", "👍🏽"]
         let react = ClientChange(id: nil, conversation: conversation, target: 1, kind: .react(emoji))

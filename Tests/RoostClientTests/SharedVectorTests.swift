@@ -46,9 +46,13 @@ import Testing
             } catch {
                 harness.actions = [.answer(MachineHarness.id(1), .failure(error))]
             }
+            // This client refuses the content that others repair.
+            let needsRepair = vector["written"] != nil && vector["written"] != vector["content"]
+            let refusal = needsRepair ? "invalid_json" : vector["refused"]?.stringValue
             switch try #require(harness.decisions.first) {
-            case .answer(_, .failure(let error)): #expect(error.code.rawValue == vector["refused"]?.stringValue, name)
+            case .answer(_, .failure(let error)): #expect(error.code.rawValue == refusal, name)
             case .write(let frame):
+                #expect(refusal == nil, name)
                 _ = try ClientFrame(parsing: frame, contentLimit: .max)
                 let written = try APICoding.value(JSONValue.self, of: frame)["content"]
                 #expect(try written == APICoding.value(JSONValue.self, of: json(vector["written"])), name)

@@ -59,24 +59,24 @@ package struct OutgoingSend: Sendable, Equatable {
     }
 }
 
-/// These initialisers repair JSON that a node could not read. If that is impossible, they throw the error that the node
-/// would have returned.
+/// These initialisers throw `invalid_json` for JSON that a node could not read. The node's own refusal could not name
+/// the send, and invalid UTF-8 would end the connection.
 extension OutgoingSend {
     init(_ given: ClientSend, id: MessageID) throws(RoostError) {
         var send = given
         send.id = id
-        send.content = try JSONRepair.repaired(send.content)
-        if let meta = send.details?.meta { send.details?.meta = try JSONRepair.repaired(meta) }
+        try Self.check(send.content)
+        if let meta = send.details?.meta { try Self.check(meta) }
         self.init(id: id, target: send.conversation?.description ?? send.toUser ?? "", frame: send.text)
         // The frame nests the content one level deeper, which may exceed the limit on depth.
-        try JSONRepair.check(frame)
+        try Self.check(frame)
     }
 
     init(_ given: ClientChange, id: MessageID) throws(RoostError) {
         var change = given
         change.id = id
         switch change.kind {
-        case .edit(let type, let content): change.kind = .edit(type: type, content: try JSONRepair.repaired(content))
+        case .edit(_, let content): try Self.check(content)
         case .react(let emoji): change.kind = .react(Emoji.distinct(emoji))
         case .delete, .pin, .extended: break
         }
@@ -84,6 +84,19 @@ extension OutgoingSend {
         if change.ageMilliseconds == nil, ["edit", "react", "vote", "pin"].contains(change.op) {
             context = .chosen(at: nil)
         }
-        try JSONRepair.check(frame)
+        try Self.check(frame)
+    }
+
+    /// Throws unless a node would parse the text as one JSON value.
+    private static func check(_ text: ByteBuffer) throws(RoostError) {
+        let fault = text.withUnsafeReadableBytes { bytes -> JSONError? in
+            do throws(JSONError) {
+                _ = try JSONNode.root(of: bytes)
+                return nil
+            } catch {
+                return error
+            }
+        }
+        if let fault { throw RoostError(.invalidJSON, "not one JSON value: \(fault.reason) at byte \(fault.offset)") }
     }
 }

@@ -24,9 +24,8 @@ extension RoostSession {
 
     /// Queues a message without waiting. One caller's messages to one target arrive in order.
     /// - Parameters:
-    ///   - content: one JSON value, which is passed on byte for byte. Only what nodes cannot read is repaired: half a
-    ///     surrogate pair becomes U+FFFD, and NaN becomes null. Content that is still not JSON fails with
-    ///     `invalid_json`.
+    ///   - content: one JSON value, which is passed on byte for byte. Anything but strict JSON in UTF-8, such as half
+    ///     a surrogate pair or NaN, fails with `invalid_json`.
     ///   - details: the message that this one replies to, mentions and so on.
     ///   - id: the message's id, which must be the same when the message is retried.
     ///   - trace: a trace context, which makes the nodes log what they do with the message.

@@ -37,8 +37,14 @@ public enum ServerFrame: Sendable, Equatable {
     /// A frame of a newer server: to be ignored.
     case unknown(op: String)
 
+    /// How many levels deeper a node's frame may hold a message's content than the frame that sent it. The deepest
+    /// place is a conversation's `last_message`.
+    static let extraDepth = 2
+
     /// Parses a frame. Unknown fields are ignored.
-    public init(parsing text: ByteBuffer) throws(FrameError) { self = try JSONObject.read(text, Self.read) }
+    public init(parsing text: ByteBuffer) throws(FrameError) {
+        self = try JSONObject.read(text, extraDepth: Self.extraDepth, Self.read)
+    }
 
     private static func read(_ json: JSONObject) throws(FrameError) -> Self {
         switch try json.required("op") as String {

@@ -44,7 +44,8 @@ package struct JSONNode {
 
     var object: JSONObject? {
         var scanner = JSONScanner(bytes, at: span.range.lowerBound)
-        return span.kind == .object ? try? JSONObject(&scanner) : nil
+        // The whole text was checked already, and may have been allowed more levels than usual.
+        return span.kind == .object ? try? JSONObject(&scanner, extraDepth: ServerFrame.extraDepth) : nil
     }
 
     /// What an array holds; nil if `read` refuses an element.

@@ -62,8 +62,8 @@ package enum MessageUpdate: Sendable, Equatable {
     }
 }
 
-/// The frames that only sessions with `features=state` get, as a client parses them. The public enum `ServerFrame`
-/// treats them as unknown frames, because adding a case to it would break apps that switch over it.
+/// The frames that only sessions with `features=state` get, as a client parses them. `ServerFrame` treats them as
+/// unknown frames.
 package enum StateFrame: Sendable, Equatable {
     case updated(n: UInt64, MessageUpdate)
     case reload(ConversationID, n: UInt64?)
@@ -78,7 +78,7 @@ package enum StateFrame: Sendable, Equatable {
 
     /// Parses an `updated` or a `reload` frame. Returns nil for any other frame.
     package init?(parsing text: ByteBuffer) throws(FrameError) {
-        guard let frame = try JSONObject.read(text, Self.read) else { return nil }
+        guard let frame = try JSONObject.read(text, extraDepth: ServerFrame.extraDepth, Self.read) else { return nil }
         self = frame
     }
 
