@@ -26,7 +26,8 @@ private let usernameNamespace = UUID128(high: 0x6f1c_5f0a_9b0e_5d63, low: 0xa1d4
 
 extension Identifier where Kind == UserKind {
     /// The id of the account with a username that was mapped already (see `UsernameRules`).
-    public init(foldedUsername: String) {
+    @usableFromInline
+    package init(foldedUsername: String) {
         self.init(UUID128.version5(namespace: usernameNamespace, name: foldedUsername.utf8))
     }
 }
@@ -54,7 +55,8 @@ public struct DeviceID: Hashable, Sendable, Comparable, CustomStringConvertible 
 
     /// A pseudo-device that no client can use. Its cursor is the user's read mark. It is also the origin of deletions
     /// of expired messages.
-    public static let reader = DeviceID(validated: "*")
+    @usableFromInline
+    package static let reader = DeviceID(validated: "*")
 
     public static func < (a: DeviceID, b: DeviceID) -> Bool { a.text < b.text }
     public var description: String { text }
@@ -70,11 +72,16 @@ public struct NodeID: Hashable, Sendable, Comparable, CustomStringConvertible, E
 }
 
 /// A session's identity: 64 random bits.
-public struct SessionID: Hashable, Sendable, Comparable, CustomStringConvertible {
-    public let value: UInt64
-    public init(_ value: UInt64) { self.value = value }
-    public static func < (a: SessionID, b: SessionID) -> Bool { a.value < b.value }
-    public var description: String { value.paddedHex }
+@usableFromInline
+package struct SessionID: Hashable, Sendable, Comparable, CustomStringConvertible {
+    @usableFromInline
+    package let value: UInt64
+    @usableFromInline
+    package init(_ value: UInt64) { self.value = value }
+    @usableFromInline
+    package static func < (a: SessionID, b: SessionID) -> Bool { a.value < b.value }
+    @usableFromInline
+    package var description: String { value.paddedHex }
 }
 
 extension UInt64 {

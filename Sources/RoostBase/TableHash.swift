@@ -58,7 +58,8 @@ extension Identifier {
 }
 
 extension SessionID {
-    public func _rawHashValue(seed: Int) -> Int { TableHash.of(value, seed: seed) }
+    @usableFromInline
+    package func _rawHashValue(seed: Int) -> Int { TableHash.of(value, seed: seed) }
 }
 
 extension NodeID {

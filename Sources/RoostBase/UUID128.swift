@@ -51,7 +51,7 @@ public struct UUID128: Hashable, Sendable, Comparable {
 
     /// Calls `emit` with each of the 36 ASCII bytes of the lower-case form.
     @inlinable
-    public func forEachASCII(_ emit: (UInt8) -> Void) {
+    package func forEachASCII(_ emit: (UInt8) -> Void) {
         for digit in 0..<32 {
             if digit == 8 || digit == 12 || digit == 16 || digit == 20 { emit(UInt8(ascii: "-")) }
             let word = digit < 16 ? high : low
@@ -61,14 +61,16 @@ public struct UUID128: Hashable, Sendable, Comparable {
     }
 
     /// The 16 bytes in network order.
-    public var bytes: [UInt8] {
+    @usableFromInline
+    package var bytes: [UInt8] {
         (0..<16).map { index in
             UInt8(truncatingIfNeeded: (index < 8 ? high : low) >> UInt64((7 - index % 8) * 8))
         }
     }
 
     /// A name-based UUID, version 5 (RFC 9562, section 5.5: SHA-1 of namespace and name).
-    public static func version5(namespace: UUID128, name: some Sequence<UInt8>) -> UUID128 {
+    @usableFromInline
+    package static func version5(namespace: UUID128, name: some Sequence<UInt8>) -> UUID128 {
         var high: UInt64 = 0
         var low: UInt64 = 0
         for (index, byte) in sha1(namespace.bytes + name).enumerated() where index < 16 {
@@ -79,14 +81,16 @@ public struct UUID128: Hashable, Sendable, Comparable {
     }
 
     /// A random UUID, version 4, from the generator passed in.
-    public static func version4(using generator: inout some RandomNumberGenerator) -> UUID128 {
+    @usableFromInline
+    package static func version4(using generator: inout some RandomNumberGenerator) -> UUID128 {
         UUID128(
             high: generator.next() & 0xffff_ffff_ffff_0fff | 0x4000,
             low: generator.next() & 0x3fff_ffff_ffff_ffff | 0x8000_0000_0000_0000)
     }
 
     /// A time-ordered UUID, version 7, of `milliseconds` since 1970.
-    public static func version7(milliseconds: UInt64, using generator: inout some RandomNumberGenerator) -> UUID128 {
+    @usableFromInline
+    package static func version7(milliseconds: UInt64, using generator: inout some RandomNumberGenerator) -> UUID128 {
         UUID128(
             high: milliseconds << 16 | 0x7000 | generator.next() & 0x0fff,
             low: generator.next() & 0x3fff_ffff_ffff_ffff | 0x8000_0000_0000_0000)

@@ -159,7 +159,8 @@ public final class RoostClient: Sendable {
         of id: ConversationID, in line: MessageLine = .all, before: UInt64? = nil, after: UInt64? = nil, size: Int = 50,
         token: String
     ) async throws(RoostError) -> [StoredMessage] {
-        try await page(of: id, line.query + [("before", before?.description), ("after", after?.description)], size, token)
+        let place = [("before", before?.description), ("after", after?.description)]
+        return try await page(of: id, line.query + place, size, token)
     }
 
     /// Messages in the user's conversations sent at or after `since` (UNIX seconds), oldest first within each. Pass the

@@ -80,5 +80,6 @@ extension Identifier where Kind == ConversationKind {
     }
 
     /// Of the kind that `direct` and `self` conversations have (UUID version 5), which anybody can work out.
-    public var isDerived: Bool { uuid.high >> 12 & 0xf == 5 }
+    @usableFromInline
+    package var isDerived: Bool { uuid.high >> 12 & 0xf == 5 }
 }

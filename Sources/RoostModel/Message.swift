@@ -4,7 +4,8 @@ public import NIOCore
 /// A message, or a change of an earlier one: an event of a conversation's log.
 public struct Message: Sendable, Equatable {
     /// Valid seqs. Both neighbours of each must fit SQLite's signed integers.
-    public static let seqs: ClosedRange<UInt64> = 1...UInt64(Int64.max) - 1
+    @usableFromInline
+    package static let seqs: ClosedRange<UInt64> = 1...UInt64(Int64.max) - 1
     /// In bytes of UTF-8.
     package static let maxType = 64
 

@@ -27,7 +27,7 @@ public struct ReactionCount: Sendable, Equatable {
     }
 
     /// Counts the users for each emoji, and returns the most frequent emoji first.
-    public static func of(_ sets: [UserReactions]) -> [ReactionCount] {
+    package static func of(_ sets: [UserReactions]) -> [ReactionCount] {
         merged(sets.flatMap { Emoji.distinct($0.emoji) }.map { ReactionCount(emoji: $0, count: 1) })
     }
 

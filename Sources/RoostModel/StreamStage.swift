@@ -21,11 +21,13 @@ public struct TextPiece: Sendable, Equatable {
         self.text = text
     }
 
-    public var end: UInt32 { UInt32(clamping: Int(offset) + text.utf8.count) }
+    @usableFromInline
+    package var end: UInt32 { UInt32(clamping: Int(offset) + text.utf8.count) }
 
     /// Returns what the piece adds to a text that already has `length` bytes. Returns nil if the piece would leave a
     /// gap, or if the addition would begin within a character.
-    public func text(after length: UInt32) -> String? {
+    @usableFromInline
+    package func text(after length: UInt32) -> String? {
         guard offset <= length else { return nil }
         return String(text.utf8.dropFirst(Int(length - offset)))
     }
@@ -33,5 +35,6 @@ public struct TextPiece: Sendable, Equatable {
 
 extension Message {
     /// Whether this event is the edit that ended a streamed answer.
-    public var endsStream: Bool { change?.kind == .edit && details?.stream != nil }
+    @usableFromInline
+    package var endsStream: Bool { change?.kind == .edit && details?.stream != nil }
 }

@@ -41,7 +41,8 @@ struct Timeline: Sendable {
     /// stored without a revision, and the messages that loaded ones reply to.
     func missing(at now: Double) -> [UInt64] {
         let outdated = messages.filter {
-            $0.erased == true && !$0.hasExpired(at: now) || $0.revision == nil && $0.event == nil && quoted[$0.seq] == nil
+            $0.erased == true && !$0.hasExpired(at: now)
+                || $0.revision == nil && $0.event == nil && quoted[$0.seq] == nil
         }
         let repliedTo: Set<UInt64> = Set(messages.compactMap(\.replyTo) + [line.root].compactMap { $0 })
         return outdated.map(\.seq) + repliedTo.filter { quoted[$0] == nil && self[$0] == nil }.sorted()

@@ -8,7 +8,7 @@ public struct ServerAddress: Sendable, Hashable, CustomStringConvertible {
     /// Where a proxy serves the node, such as `/chat`. It is empty, or has a slash at its start and none at its end.
     public let path: String
 
-    public init(host: String, port: Int, isSecure: Bool = false) {
+    package init(host: String, port: Int, isSecure: Bool = false) {
         self.host = host
         self.port = port
         self.isSecure = isSecure
@@ -47,6 +47,6 @@ public struct ServerAddress: Sendable, Hashable, CustomStringConvertible {
     }
 
     /// `host:port`, as the Host header wants it.
-    public var authority: String { RoostBase.authority(host: host, port: port) }
+    package var authority: String { RoostBase.authority(host: host, port: port) }
     public var description: String { "\(isSecure ? "https" : "http")://\(authority)\(path)" }
 }

@@ -62,9 +62,11 @@ public struct PollChange: Sendable, Equatable {
     }
 
     /// Returns the change that a client sends in order to vote. The server fills in the user.
-    public static func vote(for options: [Int]) -> Self { Self(users: [UserVotes(user: .everybody, options: options)]) }
+    package static func vote(for options: [Int]) -> Self {
+        Self(users: [UserVotes(user: .everybody, options: options)])
+    }
     /// The change that a client sends in order to close a poll.
-    public static var close: Self { Self(isClosed: true) }
+    package static var close: Self { Self(isClosed: true) }
 }
 
 extension Poll: ExtensionValue {
@@ -85,7 +87,7 @@ extension MessageDetails {
 }
 
 extension ExtensionChange {
-    public init(poll change: PollChange) { self.init(change) }
+    package init(poll change: PollChange) { self.init(change) }
 
     public var poll: PollChange? { value as? PollChange }
 }

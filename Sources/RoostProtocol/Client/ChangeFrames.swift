@@ -13,22 +13,22 @@ public struct ClientChange: ClientOperation, Sendable, Equatable {
         case extended(ExtensionChange)
     }
     /// Nil: the server makes one.
-    public var id: MessageID?
-    public var conversation: ConversationID
+    package var id: MessageID?
+    package var conversation: ConversationID
     /// The seq of the message.
-    public var target: UInt64
-    public var kind: Kind
+    package var target: UInt64
+    package var kind: Kind
     /// Of an edit: whom the message mentions from now on. Nil keeps its mentions.
-    public var mentions: [UserID]?
+    package var mentions: [UserID]?
     /// Of an edit: how it ends a streamed message. Nil is the same as `.done`.
-    public var stream: StreamStage?
+    package var stream: StreamStage?
     /// In a vote, the poll's question as the user saw it. If it has been edited since, the vote is refused.
-    public var question: String?
+    package var question: String?
     /// How long ago the user chose this. A later choice on another of their devices overrides it.
-    public var ageMilliseconds: UInt64?
-    public var trace: TraceParent?
+    package var ageMilliseconds: UInt64?
+    package var trace: TraceParent?
     package var edited = EditedExtensions()
-    public init(id: MessageID?, conversation: ConversationID, target: UInt64, kind: Kind, mentions: [UserID]? = nil) {
+    package init(id: MessageID?, conversation: ConversationID, target: UInt64, kind: Kind, mentions: [UserID]? = nil) {
         self.id = id
         self.conversation = conversation
         self.target = target

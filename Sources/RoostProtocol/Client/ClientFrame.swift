@@ -1,8 +1,8 @@
-public import NIOCore
-public import RoostModel
+package import NIOCore
+package import RoostModel
 
 /// A frame from a client. Each operation is one type that conforms to `ClientOperation`.
-public enum ClientFrame: Sendable, Equatable {
+package enum ClientFrame: Sendable, Equatable {
     case send(ClientSend)
     case ack(ClientAck)
     case read(ClientRead)
@@ -23,7 +23,7 @@ public enum ClientFrame: Sendable, Equatable {
 
     /// Reads the readable bytes of `text`. Content longer than `contentLimit` bytes is `too_large`.
     /// - Parameter userID: turns a username into an id, for fields that take both.
-    public init(parsing text: ByteBuffer, contentLimit: Int, userID: @escaping (String) -> UserID? = { _ in nil })
+    package init(parsing text: ByteBuffer, contentLimit: Int, userID: @escaping (String) -> UserID? = { _ in nil })
         throws(FrameError)
     {
         do throws(FrameError) {

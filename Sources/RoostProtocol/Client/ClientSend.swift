@@ -1,24 +1,24 @@
-public import NIOCore
-public import RoostModel
+package import NIOCore
+package import RoostModel
 
 /// What a client asks to be sent. At least one of `conversation` and `toUser` is set.
-public struct ClientSend: ClientOperation, Sendable, Equatable {
+package struct ClientSend: ClientOperation, Sendable, Equatable {
     /// Nil: the server makes one.
-    public var id: MessageID?
-    public var conversation: ConversationID?
+    package var id: MessageID?
+    package var conversation: ConversationID?
     /// A user's id or name, as written.
-    public var toUser: String?
+    package var toUser: String?
     /// 1 to 64 bytes of UTF-8.
-    public var type: String
+    package var type: String
     /// One JSON value, byte for byte; a slice of the frame.
-    public var content: ByteBuffer
-    public var details: MessageDetails?
-    public var trace: TraceParent?
+    package var content: ByteBuffer
+    package var details: MessageDetails?
+    package var trace: TraceParent?
     /// Whether the `ttl` in `details` gives way to a shorter one of the conversation.
-    public var yieldsToTimer: Bool = false
+    package var yieldsToTimer: Bool = false
     /// The last seq that the sender had when they wrote the message. Their read mark moves only that far.
-    public var readSeq: UInt64?
-    public init(
+    package var readSeq: UInt64?
+    package init(
         id: MessageID?, conversation: ConversationID?, toUser: String? = nil, type: String = "text",
         content: ByteBuffer, details: MessageDetails? = nil
     ) {
@@ -31,13 +31,14 @@ public struct ClientSend: ClientOperation, Sendable, Equatable {
     }
 
     /// Longest `to_user`, in bytes.
-    public static let maxUserText = 1024
-    public static let maxMentions = 50
+    package static let maxUserText = 1024
+    package static let maxMentions = 50
     /// Longest `meta`, in bytes.
-    public static let maxMeta = 1024
+    package static let maxMeta = 1024
 
     /// Reads the body of an HTTP call, which may say in other ways where the message goes.
-    public init(parsing text: ByteBuffer, contentLimit: Int, userID: @escaping (String) -> UserID?) throws(FrameError) {
+    package init(parsing text: ByteBuffer, contentLimit: Int, userID: @escaping (String) -> UserID?) throws(FrameError)
+    {
         let input = ClientInput(text: text, contentLimit: contentLimit, userID: userID, needsTarget: false)
         self = try JSONObject.read(text) { json throws(FrameError) in try Self(json, input) }
     }

@@ -1,7 +1,7 @@
-public import RoostModel
+package import RoostModel
 
 /// Codes of `error` frames. Raw values are on the wire.
-public enum ErrorCode: String, Sendable, Hashable, CaseIterable {
+package enum ErrorCode: String, Sendable, Hashable, CaseIterable {
     case invalidJSON = "invalid_json"
     case missingField = "missing_field"
     case unknownOp = "unknown_op"
@@ -19,16 +19,16 @@ public enum ErrorCode: String, Sendable, Hashable, CaseIterable {
     case unavailable = "unavailable"
 
     /// The outcome is unknown, and sending again with the id is safe.
-    public var retryable: Bool { self == .rateLimited || self == .unavailable }
+    package var retryable: Bool { self == .rateLimited || self == .unavailable }
 }
 
 /// Why a frame or other JSON object cannot be read. A session continues after it.
-public struct FrameError: Error, Sendable, Equatable {
-    public var code: ErrorCode
+package struct FrameError: Error, Sendable, Equatable {
+    package var code: ErrorCode
     /// Names the field that is wrong.
-    public var detail: String
+    package var detail: String
     /// The frame's own id, if it could be read.
-    public var id: MessageID?
+    package var id: MessageID?
 
     static func missing(_ field: StaticString) -> Self { Self(code: .missingField, detail: "\(field) is missing") }
     static func duplicate(_ field: StaticString) -> Self {
@@ -40,22 +40,22 @@ public struct FrameError: Error, Sendable, Equatable {
 }
 
 /// An `error` frame. A newer server may have codes that this library does not know.
-public struct ServerError: TextFrame, Error, Sendable, Equatable {
+package struct ServerError: TextFrame, Error, Sendable, Equatable {
     /// Nil for a code not known here; `codeText` has it as written.
-    public var code: ErrorCode? { ErrorCode(rawValue: codeText) }
-    public var codeText: String
-    public var detail: String
-    public var retryable: Bool
+    package var code: ErrorCode? { ErrorCode(rawValue: codeText) }
+    package var codeText: String
+    package var detail: String
+    package var retryable: Bool
     /// How long to wait before retrying. The server varies it to spread out clients.
-    public var retryAfterMilliseconds: UInt32?
+    package var retryAfterMilliseconds: UInt32?
     /// Nil: answers the oldest frame that had none, unless `seq` is set.
-    public var id: MessageID?
+    package var id: MessageID?
     /// Set if a piece of this streamed message was dropped.
-    public var conversation: ConversationID?
-    public var seq: UInt64?
+    package var conversation: ConversationID?
+    package var seq: UInt64?
     /// It is set if a session is refused because its account is disabled.
     package var reason: String?
-    public init(
+    package init(
         codeText: String, detail: String, retryable: Bool, retryAfterMilliseconds: UInt32? = nil, id: MessageID? = nil
     ) {
         self.codeText = codeText
@@ -65,7 +65,7 @@ public struct ServerError: TextFrame, Error, Sendable, Equatable {
         self.id = id
     }
 
-    public init(code: ErrorCode, detail: String, retryAfterMilliseconds: UInt32? = nil, id: MessageID? = nil) {
+    package init(code: ErrorCode, detail: String, retryAfterMilliseconds: UInt32? = nil, id: MessageID? = nil) {
         self.init(
             codeText: code.rawValue, detail: detail, retryable: code.retryable,
             retryAfterMilliseconds: retryAfterMilliseconds, id: id)

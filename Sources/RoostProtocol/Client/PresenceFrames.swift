@@ -1,11 +1,11 @@
-public import RoostModel
+package import RoostModel
 
 /// The users whose presence a client wants. A new list replaces the old one.
-public struct ClientSubscription: ClientOperation, Sendable, Equatable {
+package struct ClientSubscription: ClientOperation, Sendable, Equatable {
     /// Comes back in an error about it.
-    public var id: MessageID?
-    public var users: [UserID]
-    public init(id: MessageID? = nil, users: [UserID]) {
+    package var id: MessageID?
+    package var users: [UserID]
+    package init(id: MessageID? = nil, users: [UserID]) {
         self.id = id
         self.users = users
     }
@@ -34,12 +34,12 @@ public struct ClientSubscription: ClientOperation, Sendable, Equatable {
 }
 
 /// Confirms a subscription. Users who were already on the list are not reported again.
-public struct SubscribedFrame: TextFrame, Sendable, Equatable {
+package struct SubscribedFrame: TextFrame, Sendable, Equatable {
     /// That of the subscription.
-    public var id: MessageID?
+    package var id: MessageID?
     /// Users who share no conversation with the subscriber, or do not exist.
-    public var refused: [UserID]
-    public init(id: MessageID? = nil, refused: [UserID] = []) {
+    package var refused: [UserID]
+    package init(id: MessageID? = nil, refused: [UserID] = []) {
         self.id = id
         self.refused = refused
     }
@@ -57,12 +57,12 @@ public struct SubscribedFrame: TextFrame, Sendable, Equatable {
 }
 
 /// Sent to a session that has subscribed to the user: at once, and when it changes.
-public struct PresenceFrame: TextFrame, Sendable, Equatable {
-    public var user: UserID
-    public var status: PresenceStatus
+package struct PresenceFrame: TextFrame, Sendable, Equatable {
+    package var user: UserID
+    package var status: PresenceStatus
     /// Whether the user has paused notifications, or has quiet hours now.
-    public var isQuiet: Bool = false
-    public init(user: UserID, status: PresenceStatus) {
+    package var isQuiet: Bool = false
+    package init(user: UserID, status: PresenceStatus) {
         self.user = user
         self.status = status
     }

@@ -55,7 +55,7 @@ public struct ReceiptCount: Sendable, Equatable {
     }
 
     /// Counts for the newest message that anybody has read.
-    public init(of marks: [MemberMark]) {
+    package init(of marks: [MemberMark]) {
         let newest = marks.lazy.map(\.read).max() ?? 0
         self.init(
             seq: newest, delivered: UInt64(marks.count { $0.delivered >= newest || $0.read >= newest }),

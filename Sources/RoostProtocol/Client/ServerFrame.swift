@@ -1,5 +1,5 @@
-public import NIOCore
-public import RoostModel
+package import NIOCore
+package import RoostModel
 
 /// A frame between a client and a node, in either direction: a JSON object that begins with `op`.
 package protocol TextFrame {
@@ -19,7 +19,7 @@ extension TextFrame {
 }
 
 /// A frame from the server, as a client reads it.
-public enum ServerFrame: Sendable, Equatable {
+package enum ServerFrame: Sendable, Equatable {
     case welcome(WelcomeFrame)
     case caughtUp(incomplete: Bool)
     /// `message` and `changed`: then its `change` is set. The content is byte for byte as the sender wrote it.
@@ -42,7 +42,7 @@ public enum ServerFrame: Sendable, Equatable {
     static let extraDepth = 2
 
     /// Parses a frame. Unknown fields are ignored.
-    public init(parsing text: ByteBuffer) throws(FrameError) {
+    package init(parsing text: ByteBuffer) throws(FrameError) {
         self = try JSONObject.read(text, extraDepth: Self.extraDepth, Self.read)
     }
 

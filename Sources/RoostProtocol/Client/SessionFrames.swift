@@ -1,34 +1,34 @@
-public import NIOCore
+package import NIOCore
 public import RoostModel
 
 /// What a session is, told as its first frame.
-public struct WelcomeFrame: TextFrame, Sendable, Equatable {
-    public var session: SessionID
-    public var node: NodeID
-    public var user: UserID
-    public var device: DeviceID
+package struct WelcomeFrame: TextFrame, Sendable, Equatable {
+    package var session: SessionID
+    package var node: NodeID
+    package var user: UserID
+    package var device: DeviceID
     /// Seconds between the server's pings.
-    public var heartbeat: Int
+    package var heartbeat: Int
     /// Longest frame a client may send, in bytes.
-    public var maxFrame: Int
+    package var maxFrame: Int
     /// Most messages on the way to the client without acknowledgement.
-    public var window: Int
+    package var window: Int
     /// Addresses of all nodes, where the client may connect as well.
-    public var nodes: [String]
+    package var nodes: [String]
     /// Seqs hold as long as this stays the same. It changes when the cluster is restored or recovered.
-    public var clusterID: String?
+    package var clusterID: String?
     /// The cluster's time, in microseconds since 1970. A device's own clock may be wrong.
-    public var time: Int64?
+    package var time: Int64?
     /// The features of sessions that the node offers.
-    public var features: [String] = []
+    package var features: [String] = []
     /// The node reaches no majority of its cluster, so messages may wait. The session ends when that changes.
-    public var isLimited: Bool = false
+    package var isLimited: Bool = false
     /// The cluster lacks the message that the client has named in `seen`, so it has gone back in time. Seqs that the
     /// client knows may now belong to other messages, as after a change of `clusterID`.
-    public var rewound: Bool = false
+    package var rewound: Bool = false
     /// This node's entry in `nodes`. The client may have reached it under another URL.
     package var nodeURL: String?
-    public init(
+    package init(
         session: SessionID, node: NodeID, user: UserID, device: DeviceID, heartbeat: Int, maxFrame: Int, window: Int,
         nodes: [String], clusterID: String? = nil, time: Int64? = nil
     ) {
@@ -82,9 +82,9 @@ public struct WelcomeFrame: TextFrame, Sendable, Equatable {
 }
 
 /// What was unread when the session opened is written; `incomplete` where a partition had no leader in time.
-public struct CaughtUpFrame: TextFrame, Sendable, Equatable {
-    public var incomplete: Bool
-    public init(incomplete: Bool = false) { self.incomplete = incomplete }
+package struct CaughtUpFrame: TextFrame, Sendable, Equatable {
+    package var incomplete: Bool
+    package init(incomplete: Bool = false) { self.incomplete = incomplete }
 
     package var op: String { "caught_up" }
     package func writeFields(to json: inout JSONText) { if incomplete { json.field("incomplete", true) } }
@@ -92,9 +92,9 @@ public struct CaughtUpFrame: TextFrame, Sendable, Equatable {
 
 /// A message, or a change of one, on its way to sessions: `message` or `changed`. All but the number is the same for all of
 /// them, so it is encoded once.
-public enum MessageFrame {
+package enum MessageFrame {
     /// What follows the number, for any number of receivers.
-    public static func encodeTail(_ message: Message) -> ByteBuffer {
+    package static func encodeTail(_ message: Message) -> ByteBuffer {
         let names = message.type.utf8.count + message.originDevice.text.utf8.count
         var tail = JSONText(capacity: 328 + names + message.content.readableBytes)
         message.writeFields(to: &tail)
@@ -124,7 +124,7 @@ public enum MessageFrame {
     }
 
     /// A whole frame for one session.
-    public static func write(n: UInt64, isChange: Bool = false, tail: ByteBuffer, into buffer: inout ByteBuffer) {
+    package static func write(n: UInt64, isChange: Bool = false, tail: ByteBuffer, into buffer: inout ByteBuffer) {
         write(isChange ? .changed : .message, n: n, tail: tail, into: &buffer)
     }
 
@@ -137,15 +137,17 @@ public enum MessageFrame {
 }
 
 /// A send is committed.
-public struct AcceptedFrame: TextFrame, Sendable, Equatable {
-    public var id: MessageID
-    public var conversation: ConversationID
-    public var seq: UInt64
+@usableFromInline
+package struct AcceptedFrame: TextFrame, Sendable, Equatable {
+    package var id: MessageID
+    package var conversation: ConversationID
+    package var seq: UInt64
     /// Hybrid logical clock, microseconds since 1970.
-    public var sentAt: Int64
+    package var sentAt: Int64
     /// When the message disappears, in microseconds since 1970.
-    public var expiresAt: Int64?
-    public init(id: MessageID, conversation: ConversationID, seq: UInt64, sentAt: Int64, expiresAt: Int64? = nil) {
+    package var expiresAt: Int64?
+    @usableFromInline
+    package init(id: MessageID, conversation: ConversationID, seq: UInt64, sentAt: Int64, expiresAt: Int64? = nil) {
         self.id = id
         self.conversation = conversation
         self.seq = seq
@@ -173,11 +175,11 @@ public struct AcceptedFrame: TextFrame, Sendable, Equatable {
 }
 
 /// Messages that retention took before this device had them: seq `from` to `to`, both included.
-public struct SkippedFrame: TextFrame, Sendable, Equatable {
-    public var conversation: ConversationID
-    public var from: UInt64
-    public var to: UInt64
-    public init(conversation: ConversationID, from: UInt64, to: UInt64) {
+package struct SkippedFrame: TextFrame, Sendable, Equatable {
+    package var conversation: ConversationID
+    package var from: UInt64
+    package var to: UInt64
+    package init(conversation: ConversationID, from: UInt64, to: UInt64) {
         self.conversation = conversation
         self.from = from
         self.to = to

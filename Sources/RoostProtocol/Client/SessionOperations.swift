@@ -1,9 +1,9 @@
-public import RoostModel
+package import RoostModel
 
 /// The client has received everything up to delivery number `n`.
-public struct ClientAck: ClientOperation, Sendable, Equatable {
-    public var n: UInt64
-    public init(_ n: UInt64) { self.n = n }
+package struct ClientAck: ClientOperation, Sendable, Equatable {
+    package var n: UInt64
+    package init(_ n: UInt64) { self.n = n }
 
     static var ops: [String] { ["ack"] }
     var frame: ClientFrame { .ack(self) }
@@ -12,14 +12,14 @@ public struct ClientAck: ClientOperation, Sendable, Equatable {
 }
 
 /// The user has read a conversation up to `seq`.
-public struct ClientRead: ClientOperation, Sendable, Equatable {
-    public var conversation: ConversationID
-    public var seq: UInt64
+package struct ClientRead: ClientOperation, Sendable, Equatable {
+    package var conversation: ConversationID
+    package var seq: UInt64
     /// If it is set, only the thread with this root is read, and not the main line.
-    public var thread: UInt64?
+    package var thread: UInt64?
     /// Whether all threads are read as well as the main line.
-    public var includesThreads: Bool = false
-    public init(_ conversation: ConversationID, seq: UInt64) {
+    package var includesThreads: Bool = false
+    package init(_ conversation: ConversationID, seq: UInt64) {
         self.conversation = conversation
         self.seq = seq
     }
@@ -46,9 +46,9 @@ public struct ClientRead: ClientOperation, Sendable, Equatable {
 }
 
 /// The conversation that the client has on screen, if any.
-public struct ClientFocus: ClientOperation, Sendable, Equatable {
-    public var conversation: ConversationID?
-    public init(_ conversation: ConversationID?) { self.conversation = conversation }
+package struct ClientFocus: ClientOperation, Sendable, Equatable {
+    package var conversation: ConversationID?
+    package init(_ conversation: ConversationID?) { self.conversation = conversation }
 
     static var ops: [String] { ["focus"] }
     var frame: ClientFrame { .focus(self) }
@@ -62,8 +62,8 @@ public struct ClientFocus: ClientOperation, Sendable, Equatable {
 }
 
 /// Answered by `pong`. Browsers need it, because they cannot see WebSocket pings.
-public struct ClientPing: ClientOperation, Sendable, Equatable {
-    public init() {}
+package struct ClientPing: ClientOperation, Sendable, Equatable {
+    package init() {}
 
     static var ops: [String] { ["ping"] }
     var frame: ClientFrame { .ping(self) }

@@ -2,8 +2,8 @@ internal import NIOCore
 public import RoostModel
 
 /// What a client is doing right now. It is never stored or answered, and is dropped first under load.
-public struct ClientSignal: ClientOperation, Sendable, Equatable {
-    public enum Kind: Sendable, Equatable {
+package struct ClientSignal: ClientOperation, Sendable, Equatable {
+    package enum Kind: Sendable, Equatable {
         case typing(Bool)
         /// More of a streamed message of this user. Only a refusal is answered.
         case append(TextPiece)
@@ -13,9 +13,9 @@ public struct ClientSignal: ClientOperation, Sendable, Equatable {
         case resend(seq: UInt64, offset: UInt32)
     }
 
-    public var kind: Kind
-    public var conversation: ConversationID
-    public init(_ kind: Kind, in conversation: ConversationID) {
+    package var kind: Kind
+    package var conversation: ConversationID
+    package init(_ kind: Kind, in conversation: ConversationID) {
         self.kind = kind
         self.conversation = conversation
     }

@@ -1,14 +1,14 @@
-public import RoostModel
+package import RoostModel
 
 /// A new token for a session whose own is about to expire; of the same user.
-public struct ClientToken: ClientOperation, Sendable, Equatable {
+package struct ClientToken: ClientOperation, Sendable, Equatable {
     /// Bytes of a token. One of Entra ID with its 200 groups has 12 kB.
-    public static let maxLength = 16_384
+    package static let maxLength = 16_384
 
     /// Comes back in the answer.
-    public var id: MessageID?
-    public var token: String
-    public init(id: MessageID? = nil, token: String) {
+    package var id: MessageID?
+    package var token: String
+    package init(id: MessageID? = nil, token: String) {
         self.id = id
         self.token = token
     }
@@ -31,12 +31,12 @@ public struct ClientToken: ClientOperation, Sendable, Equatable {
 }
 
 /// The session ends with its token, at `expiresAt`, unless the client sends another.
-public struct TokenExpiringFrame: TextFrame, Sendable, Equatable {
+package struct TokenExpiringFrame: TextFrame, Sendable, Equatable {
     /// UNIX seconds.
-    public var expiresAt: Int64
+    package var expiresAt: Int64
     /// Milliseconds until then.
-    public var expiresIn: UInt64
-    public init(expiresAt: Int64, expiresIn: UInt64) {
+    package var expiresIn: UInt64
+    package init(expiresAt: Int64, expiresIn: UInt64) {
         self.expiresAt = expiresAt
         self.expiresIn = expiresIn
     }
@@ -55,11 +55,11 @@ public struct TokenExpiringFrame: TextFrame, Sendable, Equatable {
 }
 
 /// The session continues with the new token.
-public struct TokenAcceptedFrame: TextFrame, Sendable, Equatable {
+package struct TokenAcceptedFrame: TextFrame, Sendable, Equatable {
     /// UNIX seconds.
-    public var expiresAt: Int64
-    public var id: MessageID?
-    public init(expiresAt: Int64, id: MessageID? = nil) {
+    package var expiresAt: Int64
+    package var id: MessageID?
+    package init(expiresAt: Int64, id: MessageID? = nil) {
         self.expiresAt = expiresAt
         self.id = id
     }

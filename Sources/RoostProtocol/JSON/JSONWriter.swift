@@ -1,10 +1,10 @@
-public import NIOCore
-public import RoostModel
+package import NIOCore
+package import RoostModel
 
 /// JSON written straight into a buffer.
 extension ByteBuffer {
     /// A string with its quotes, escaped only as RFC 8259 demands. A key and its punctuation take a single write.
-    public mutating func writeJSON(string text: String, prefix: UInt8? = nil, suffix: UInt8? = nil) {
+    package mutating func writeJSON(string text: String, prefix: UInt8? = nil, suffix: UInt8? = nil) {
         var text = text
         text.withUTF8 { utf8 in
             guard !utf8.contains(where: Self.needsEscape) else { return writeEscaped(utf8, prefix, suffix) }
@@ -54,7 +54,7 @@ extension ByteBuffer {
         }
     }
 
-    public mutating func writeJSON(number: UInt64) {
+    package mutating func writeJSON(number: UInt64) {
         writeWithUnsafeMutableBytes(minimumWritableBytes: 20) { bytes in
             var length = 1
             var rest = number / 10
@@ -72,7 +72,7 @@ extension ByteBuffer {
     }
 
     /// Microseconds as a number of seconds with six decimals, exactly.
-    public mutating func writeJSON(secondsOf microseconds: Int64) {
+    package mutating func writeJSON(secondsOf microseconds: Int64) {
         if microseconds < 0 { writeInteger(UInt8(ascii: "-")) }
         let (seconds, fraction) = microseconds.magnitude.quotientAndRemainder(dividingBy: 1_000_000)
         writeJSON(number: seconds)
@@ -88,7 +88,7 @@ extension ByteBuffer {
     }
 
     /// The lower-case form in quotes.
-    public mutating func writeJSON<Kind>(id: Identifier<Kind>) {
+    package mutating func writeJSON<Kind>(id: Identifier<Kind>) {
         writeWithUnsafeMutableBytes(minimumWritableBytes: 38) { bytes in
             // Spreads 32 bits over eight bytes, and turns them all into hexadecimal digits at once.
             func digits(_ bits: UInt64) -> UInt64 {

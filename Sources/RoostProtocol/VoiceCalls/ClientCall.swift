@@ -3,7 +3,7 @@ package import RoostModel
 
 /// A frame in which a client starts, accepts, ends or otherwise controls a voice call. In this file, "call" always
 /// means a voice or video call.
-public struct ClientCall: ClientOperation, Sendable, Equatable {
+package struct ClientCall: ClientOperation, Sendable, Equatable {
     package enum Kind: Sendable, Equatable {
         /// Starts a call. `to` is the id or the username of the user who is called.
         case start(MessageID, to: String, isVideo: Bool)
