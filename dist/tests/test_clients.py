@@ -10,6 +10,9 @@ REPOSITORY = Path(__file__).resolve().parents[2]
 sys.path.append(str(REPOSITORY / "deploy/tests"))
 from support import ROOST, DeployTest, needs  # noqa: E402
 
+SWIFT_README = (REPOSITORY / "Clients/Swift/README.md").read_text()
+SWIFT_APP = (REPOSITORY / "dist/tests/manual.swift").read_text()
+
 
 class ClientTest(DeployTest):
     @needs("git", "node", "npm", "tsc")
@@ -48,7 +51,7 @@ class ClientTest(DeployTest):
         self.assertIn("RoostClient", [product["name"] for product in products if "library" in product["type"]])
 
     def test_the_swift_examples_compile_outside_the_package(self):
-        blocks = re.findall("```swift\n(.*?)```", (REPOSITORY / "Clients/Swift/README.md").read_text(), re.DOTALL)
+        blocks = re.findall("```swift\n(.*?)```", SWIFT_README, re.DOTALL)
         programs = [block for block in blocks if "import RoostClient" in block]
         self.assertEqual(len(programs), 2)
         build = ROOST.parent
@@ -56,8 +59,18 @@ class ClientTest(DeployTest):
         maps += (REPOSITORY / ".build/checkouts").glob("*/Sources/*/include/module.modulemap")
         maps += (REPOSITORY / ".build/checkouts").glob("*/Sources/*/module.modulemap")
         maps += REPOSITORY.glob("Sources/*/module.modulemap")
-        for program in programs:
+        for program in *programs, SWIFT_APP:
             (self.directory / "main.swift").write_text(program)
             self.execute(
                 "swiftc", "-typecheck", "-swift-version", "6", "-I", build / "Modules", "main.swift",
                 *(f"-I{path.parent}" for path in maps))
+
+    def test_the_compiled_swift_app_uses_every_name_in_the_manual(self):
+        usage = SWIFT_README.partition("## In an app")[2]
+        text = re.sub("```.*?```", "", usage, flags=re.DOTALL)
+        names = set(re.findall(r"[A-Za-z]\w*", " ".join(re.findall("`(.*?)`", text))))
+        not_declared_by_the_sdk = {
+            "Observable", "Sendable", "UIApplication", "shared", "registerForRemoteNotifications", "http", "https",
+            "rate_limited",
+        }
+        self.assertEqual(names - set(re.findall(r"\w+", SWIFT_APP)) - not_declared_by_the_sdk, set())
