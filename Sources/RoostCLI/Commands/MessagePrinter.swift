@@ -113,19 +113,15 @@ struct MessagePrinter {
 
     /// Local time of the day; with the date where `now` is another day.
     static func time(_ microseconds: Int64, now: Int64? = nil) -> String {
-        var seconds = time_t(microseconds / 1_000_000)
-        var parts = tm()
-        localtime_r(&seconds, &parts)
-        func pad(_ value: Int32) -> String { value < 10 ? "0\(value)" : "\(value)" }
-        var day = ""
-        if let now {
-            var other = time_t(now / 1_000_000)
-            var today = tm()
-            localtime_r(&other, &today)
-            if today.tm_yday != parts.tm_yday || today.tm_year != parts.tm_year {
-                day = "\(parts.tm_year + 1_900)-\(pad(parts.tm_mon + 1))-\(pad(parts.tm_mday)) "
-            }
+        func formatted(_ microseconds: Int64, _ format: String) -> String {
+            var seconds = time_t(microseconds / 1_000_000)
+            var parts = tm()
+            localtime_r(&seconds, &parts)
+            var text = [UInt8](repeating: 0, count: 40)
+            let count = strftime(&text, text.count, format, &parts)
+            return String(decoding: text.prefix(count), as: UTF8.self)
         }
-        return day + "\(pad(parts.tm_hour)):\(pad(parts.tm_min)):\(pad(parts.tm_sec))"
+        let isToday = formatted(microseconds, "%F") == formatted(now ?? microseconds, "%F")
+        return formatted(microseconds, isToday ? "%T" : "%F %T")
     }
 }
