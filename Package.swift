@@ -137,7 +137,7 @@ let package = Package(
             name: "RoostFiles",
             dependencies: [
                 "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostNode", "RoostServer", "RoostStorageAPI",
-                nioCore, nioHTTP1, nioConcurrency, logging, crypto,
+                "RoostHTTP", nioCore, nioHTTP1, nioConcurrency, logging, crypto,
             ], swiftSettings: cold),
         .target(
             name: "RoostPush",
@@ -182,7 +182,7 @@ let package = Package(
             dependencies: [
                 "RoostModel", "RoostProtocol", "RoostCore", "RoostChat", "RoostStorage", "RoostNode", "RoostServer",
                 "RoostFiles", "RoostPush", "RoostPreviews", "RoostHooks", "RoostMCP", "RoostVoiceCalls", "RoostRoutes",
-                "WebFiles", nioCore, nioPosix, nioHTTP1, nioConcurrency, logging, crypto,
+                "RoostHTTP", "WebFiles", nioCore, nioPosix, nioHTTP1, nioConcurrency, logging, crypto,
             ], swiftSettings: cold),
         .target(
             name: "RoostSimulation",

@@ -1,4 +1,5 @@
 internal import RoostChat
+internal import RoostHTTP
 internal import RoostModel
 internal import RoostNode
 package import RoostServer

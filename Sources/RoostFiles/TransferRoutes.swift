@@ -3,6 +3,7 @@ internal import NIOConcurrencyHelpers
 internal import NIOCore
 internal import NIOHTTP1
 internal import RoostChat
+internal import RoostHTTP
 internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol

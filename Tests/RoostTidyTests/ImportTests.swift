@@ -43,7 +43,7 @@ import Testing
             ]
         ),
         // The server knows none of its features. Only previews use another feature, to store their pictures.
-        ("RoostFiles", server.union(["RoostStorageAPI"]), http.union(["Crypto", "Dispatch"])),
+        ("RoostFiles", server.union(["RoostStorageAPI", "RoostHTTP"]), http.union(["Crypto", "Dispatch"])),
         (
             "RoostPush", server.union(["RoostHTTP"]),
             http.union(["Crypto", "JWTKit", "NIOHTTP2", "NIOHPACK", "NIOTLS", "Synchronization"])
@@ -54,7 +54,7 @@ import Testing
         ("RoostVoiceCalls", server.union(["RoostTLS", "RoostHTTP"]), http.union(["Crypto", "NIOPosix"])),
         ("RoostRoutes", server.union(["RoostHTTP", "RoostImport"]), http.union(["CQRCodeGen"])),
         (
-            "RoostOperations", node.union(["RoostServer"]).union(features),
+            "RoostOperations", node.union(["RoostServer", "RoostHTTP"]).union(features),
             [
                 "Foundation", "FoundationEssentials", "Crypto", "NIOCore", "NIOPosix", "NIOHTTP1",
                 "NIOConcurrencyHelpers",

@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import Foundation
 internal import RoostChat
 internal import RoostClient
+internal import RoostHTTP
 internal import RoostModel
 
 /// The command `roost groups`, which lists, finds and deletes groups and channels.

@@ -1,5 +1,6 @@
 internal import Foundation
 internal import RoostClient
+internal import RoostHTTP
 internal import RoostModel
 internal import RoostNode
 internal import RoostOperations

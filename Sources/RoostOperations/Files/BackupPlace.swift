@@ -1,3 +1,4 @@
+internal import RoostHTTP
 internal import RoostModel
 internal import RoostNode
 internal import RoostServer

@@ -1,4 +1,5 @@
 internal import Foundation
+internal import RoostHTTP
 internal import RoostModel
 package import RoostNode
 

@@ -1,3 +1,4 @@
+internal import Foundation
 package import Logging
 package import NIOConcurrencyHelpers
 internal import NIOCore
@@ -110,6 +111,6 @@ struct QueryItems: Sendable {
         guard let item = items.first(where: { $0.name == name }) else { return nil }
         var text: String = String(item.value)
         if text.utf8.contains(UInt8(ascii: "+")) { text.replace("+", with: " ") }
-        return (PercentEncoding.decode(text) ?? text).withBoundedMarks
+        return (text.removingPercentEncoding ?? text).withBoundedMarks
     }
 }

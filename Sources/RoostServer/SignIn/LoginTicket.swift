@@ -1,3 +1,4 @@
+internal import RoostHTTP
 internal import RoostModel
 package import RoostNode
 internal import RoostProtocol

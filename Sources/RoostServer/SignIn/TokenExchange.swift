@@ -1,6 +1,7 @@
 internal import Foundation
 internal import NIOCore
 internal import NIOHTTP1
+internal import RoostHTTP
 internal import RoostModel
 package import RoostNode
 package import RoostProtocol

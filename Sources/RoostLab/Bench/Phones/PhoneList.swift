@@ -1,5 +1,6 @@
 internal import Foundation
 internal import RoostCLI
+internal import RoostHTTP
 internal import RoostModel
 
 /// Reads a user's list of conversations as the SDKs do after connecting.
