@@ -38,10 +38,7 @@ package struct TrustedCAs: Sendable {
             throw EnvironmentError("\(path) \(error.reason)")
         }
         guard let bytes else { throw EnvironmentError("\(path) is larger than 4 MiB") }
-        guard let certificates = try? TLSCertificate.all(inPEM: bytes) else {
-            throw EnvironmentError("\(path): no CA certificates in PEM, or a damaged one")
-        }
-        added += certificates
+        do { added += try TLSCertificate.all(inPEM: bytes) } catch { throw EnvironmentError("\(path) \(error)") }
     }
 
     package func makeContext(protocols: [String] = []) throws(TLSError) -> TLSContext {

@@ -20,7 +20,7 @@ struct PageSummary: Equatable {
     /// Creates an empty summary, for a link that leads to a picture instead of a page.
     init() {}
 
-    /// Returns nil for a page that says nothing about itself, or is in an unknown encoding.
+    /// Returns nil for a page that says nothing about itself.
     /// - Parameter contentType: the response's `Content-Type` header, whose `charset` overrides the one that the page
     ///   declares.
     init?(_ page: [UInt8], contentType: String) {
@@ -36,24 +36,12 @@ struct PageSummary: Equatable {
         if title == nil, description == nil, image == nil { return nil }
     }
 
+    /// Decodes the page in the encoding that it declares, or else as UTF-8. A text that is not valid is left out.
     private static func texts(of page: [UInt8], contentType: String) -> [String: String]? {
-        func decoded(_ found: [String: ArraySlice<UInt8>]) -> [String: String] {
-            found.compactMapValues { HTMLEntities.decode(shortened($0)) }
-        }
-        func converted(from label: String) -> [String: String]? {
-            PageEncoding.utf8(of: page, labelled: label).flatMap(fields).map(decoded)
-        }
-        if page.starts(with: [0xff, 0xfe]) || page.starts(with: [0xfe, 0xff]) { return converted(from: "utf-16") }
         guard let found = fields(of: page) else { return nil }
-        let labels: [String] = [charset(in: contentType), found["<charset>"].map(lowercased)].compactMap(\.self)
-        let texts = decoded(found)
-        let other = labels.first { !$0.hasPrefix("utf") }
-        // Many pages name the wrong encoding, so text that is valid UTF-8 is taken as UTF-8. The exception is
-        // ISO-2022-JP, which uses only ASCII bytes and so always passes as UTF-8.
-        if texts.count == found.count, other != "iso-2022-jp" { return texts }
-        // A page in UTF-8 may have cut its description in the middle of a character.
-        if other == nil, texts.values.contains(where: { !$0.allSatisfy(\.isASCII) }) { return texts }
-        return converted(from: other ?? "windows-1252")
+        let label = PageEncoding.label(ofMark: page) ?? charset(in: contentType) ?? found["<charset>"].map(lowercased)
+        let converted = label.flatMap { PageEncoding.utf8(of: page, labelled: $0) }.flatMap(fields)
+        return (converted ?? found).compactMapValues { HTMLEntities.decode(shortened($0)) }
     }
 
     /// Finds the first value for each of `keys`. Some sites put their meta tags after `<head>`, so the whole page is

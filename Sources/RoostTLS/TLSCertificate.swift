@@ -88,7 +88,7 @@ package final class TLSIdentity: @unchecked Sendable {
     /// Parses the private key, and checks that it belongs to the chain's first certificate.
     /// - Throws: an error whose text continues a sentence that begins with the name of the key's file.
     package init(chain: [TLSCertificate], keyPEM: [UInt8]) throws(TLSError) {
-        let pem = PEM(keyPEM)
+        let pem = try PEM(keyPEM)
         self.chain = chain
         key = try pem.read { source throws(TLSError) in
             if let key = PEM_read_bio_PrivateKey(source, nil, PEM.noPassword, nil) { return key }
@@ -116,9 +116,11 @@ private struct PEM {
 
     let text: String
 
-    /// Keeps only the ASCII text of the file. Byte order marks, the zero bytes of UTF-16 and indentation are dropped,
-    /// because they would hide a certificate from OpenSSL.
-    init(_ bytes: [UInt8]) {
+    /// Keeps only the ASCII text of the file. Byte order marks and indentation are dropped, because they would hide a
+    /// certificate from OpenSSL.
+    init(_ bytes: [UInt8]) throws(TLSError) {
+        // In UTF-16 of either byte order, zero bytes separate the dashes before `BEGIN`.
+        if bytes.contains(Array("-\0-\0-\0-\0-".utf8)) { throw .failed("is UTF-16: save it as UTF-8") }
         let lines = String(decoding: bytes.filter { (1..<0x80).contains($0) }, as: UTF8.self)
             .split(whereSeparator: \.isNewline).map { $0.trimmingCharacters(in: .whitespaces) }
         text = lines.filter { !$0.isEmpty }.joined(separator: "\n") + "\n"

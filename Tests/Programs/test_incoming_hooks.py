@@ -86,6 +86,8 @@ def test_names_mention_members_as_in_the_chat(team, ann, bob, group, hook):
 
 def test_bad_bodies_get_plain_words(bob, group, hook):
     assert request("POST", hook["url"], b"{") == (400, b"invalid_payload")
+    for encoding in ("utf-16", "utf-16-le", "utf-16-be"):
+        assert request("POST", hook["url"], '{"text": "a"}'.encode(encoding)) == (400, b"utf16_not_supported")
     assert request("POST", hook["url"], {"text": " ", "blocks": []}) == (400, b"no_text")
     assert request("POST", hook["url"][:-6] + "AAAAAA", {"text": "a"}) == GONE
     assert not bob.messages(group)

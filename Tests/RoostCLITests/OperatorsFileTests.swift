@@ -154,7 +154,7 @@ import Testing
         let expected = try ConfigFile.load(path: try save(Data(clean.utf8)))
         for lineEnd in ["\n", "\r\n", "\r"] {
             for encoding in [String.Encoding.utf8, .utf16LittleEndian, .utf16BigEndian] {
-                for mark in ["", "\u{feff}"] {
+                for mark in encoding == .utf8 ? ["", "\u{feff}"] : ["\u{feff}"] {
                     let saved = (mark + clean.replacing("\n", with: lineEnd) + lineEnd).data(using: encoding)
                     #expect(try ConfigFile.load(path: try save(saved)) == expected)
                 }
@@ -171,7 +171,7 @@ import Testing
             #expect(complaint { try parse(rest) }.hasSuffix("; " + advice), "\(rest)")
         }
         let latin = try save(text(node: ["zone": "\"Zürich\""]).data(using: .isoLatin1))
-        #expect(complaint { try ConfigFile.load(path: latin) }.hasSuffix("save the file as UTF-8"))
+        #expect(complaint { try ConfigFile.load(path: latin) }.hasSuffix("save it as UTF-8"))
     }
 
     // MARK: Addresses

@@ -97,7 +97,7 @@ extension ProcessSuite {
                 #expect(history[0]["content"].string == "one" && history[1]["reply_to"].int == 1)
 
                 let changed = text.replacing("Trip", with: "Tour").replacing(#""one""#, with: "1")
-                try (changed + message(newID(), -1, #""content":0"#)).write(
+                try (changed + "\r\n" + message(newID(), -1, #""content":0"#)).write(
                     toFile: path, atomically: false, encoding: .utf8)
                 let report = try await cluster.roost("import", path, exit: 1)
                 for note in [

@@ -18,10 +18,8 @@ import Testing
     deinit { try? FileManager.default.removeItem(atPath: home) }
 
     @discardableResult
-    private func write(_ text: String, to name: String = ".aws/credentials", as encoding: String.Encoding = .utf8)
-        throws -> String
-    {
-        try #require(text.data(using: encoding)).write(to: URL(fileURLWithPath: "\(home)/\(name)"))
+    private func write(_ text: String, to name: String = ".aws/credentials") throws -> String {
+        try Data(text.utf8).write(to: URL(fileURLWithPath: "\(home)/\(name)"))
         return "\(home)/\(name)"
     }
 
@@ -77,13 +75,9 @@ import Testing
 
             \(profile("other"))
             """
-        let forms: [(String, String.Encoding)] = [
-            (text, .utf8), ("\u{feff}" + text.replacing("\n", with: "\r\n"), .utf8),
-            ("\u{feff}" + text, .utf16LittleEndian),
-        ]
         let s3 = FakeS3 { _ in .s3() }
-        for (form, encoding) in forms {
-            let variables = ["AWS_SHARED_CREDENTIALS_FILE": try write(form, as: encoding), "AWS_PROFILE": "work"]
+        for form in [text, "\u{feff}" + text.replacing("\n", with: "\r\n")] {
+            let variables = ["AWS_SHARED_CREDENTIALS_FILE": try write(form), "AWS_PROFILE": "work"]
             #expect(try await signer(s3.bucket(settings, environment: variables), s3) == "new a+b/c==")
         }
     }

@@ -288,10 +288,8 @@ private let direct = [conversation("direct"), member("ada"), member("bob")]
 
     private static let forms: [([UInt8], Int)] = [
         (Array(("\u{feff}" + text("\r\n") + "\r\n").utf8), 4), (Array(text("\r").utf8), 4),
-        (Array(text("\n \t\n").utf8), 7), (Array(text("\n\u{feff}").utf8), 4), (Array(text("").utf8), 1),
-        (Array(text("\n").replacing(#"{"record""#, with: "{\n  \"record\"").utf8), 7),
+        (Array(text("\n \t\n").utf8), 7), (Array(text("\n\u{feff}").utf8), 4),
         (utf16("\u{feff}" + text("\r\n"), isBig: false), 4), (utf16("\u{feff}" + text("\n"), isBig: true), 4),
-        (utf16(text("\n"), isBig: false), 4),
     ]
 
     @Test(arguments: forms.indices)
@@ -310,6 +308,10 @@ private let direct = [conversation("direct"), member("ada"), member("bob")]
         (Array("[\n  \(text(",\n  "))\n]".utf8), "line 1: the file is a JSON array"),
         ([0x1f, 0x8b, 0x08, 0, 0, 0], "compressed"),
         (Array((user("a") + "\n").utf8) + utf16("\u{feff}" + user("b"), isBig: false), "line 2: not text in UTF-8"),
+        (utf16(text("\n"), isBig: false), "UTF-16"), (utf16(text("\n"), isBig: true), "UTF-16"),
+        ([0xff, 0xfe, 0x3d, 0xd8, 0x41, 0], "UTF-16 that is damaged"),
+        (Array(text("").utf8), "line 1: not a JSON object"),
+        (Array(text("\n").replacing(#"{"record""#, with: "{\n  \"record\"").utf8), "line 1: an object spans"),
     ]
 
     @Test(arguments: others.indices)

@@ -76,9 +76,8 @@ import Testing
         let pem = try String(contentsOfFile: ca.local.certificate, encoding: .utf8)
         let windows = "\u{feff}" + pem.replacingOccurrences(of: "\n", with: "\r\n")
         let certificates = try TLSCertificate.all(inPEM: Array((pem + pem).utf8)).map(\.der)
-        let utf16 = try #require((windows + windows).data(using: .utf16LittleEndian))
         let mac = Data((pem + pem).replacingOccurrences(of: "\n", with: "\r").utf8)
-        for bytes in [Data((windows + windows).utf8), utf16, mac, Data("# Büro\n\(pem)\n\(pem.dropLast())".utf8)] {
+        for bytes in [Data((windows + windows).utf8), mac, Data("# Büro\n\(pem)\n\(pem.dropLast())".utf8)] {
             try bytes.write(to: URL(fileURLWithPath: ca.directory + "/saved"))
             let trusted = try TrustedCAs(environment: ["SSL_CERT_FILE": ca.directory + "/saved"])
             #expect(trusted.added.map(\.der) == certificates && certificates.count == 2)
@@ -87,7 +86,7 @@ import Testing
 
     @Test(arguments: [
         ("SSL_CERT_FILE", "/missing", "No such file or directory"), ("SSL_CERT_FILE", "/a", "it is not a file"),
-        ("SSL_CERT_FILE", "/a/a.key", "or a damaged one"), ("SSL_CERT_FILE", "/empty", "or a damaged one"),
+        ("SSL_CERT_FILE", "/a/a.key", "no certificate in PEM"), ("SSL_CERT_FILE", "/empty", "no certificate in PEM"),
         ("SSL_CERT_DIR", "/missing", "No such file or directory"), ("SSL_CERT_DIR", "/empty", "it is not a directory"),
     ])
     func caFilesThatCannotBeUsedAreNamed(variable: String, name: String, reason: String) throws {

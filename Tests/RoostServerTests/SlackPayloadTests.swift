@@ -60,7 +60,7 @@ import Testing
         (#"{text:"it's",n:1e3}"#, "it's"), (#"{"text":"C:\users"}"#, #"C:\\users"#),
         (#"{"text":"a\ud83d"}"#, "a\u{fffd}"), ("payload=%7B'text':'Gr%FC%DFe+5%80+9%'}", "Grüße 5€ 9%"),
         ("payload=%7B'text':'caf%E9'}", "café"), ("payload=%7B'text':'%D0%B6%D0'}", "ж\u{fffd}"),
-        ("payload=%7B'text':'a%F0%9F'}", "a\u{fffd}"),
+        ("payload=%7B'text':'a%F0%9F'}", "a\u{fffd}"), ("payload=%7B'text':'a%E9%81'}", "a\u{fffd}"),
         ("--b\r\nContent-Disposition: form-data; name=\"payload\"\r\n\r\n{\"text\":\"ж\"}\r\n--b--\r\n", "ж"),
     ])
     func aSlipLosesNoAlert(body: String, expected: String) { #expect(payload(body)?.text == expected) }

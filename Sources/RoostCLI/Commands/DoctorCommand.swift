@@ -73,7 +73,8 @@ struct DoctorCommand: AsyncParsableCommand {
 
     /// Checks `ROOST_NODE`, unless it names a node that is described by options instead of the file.
     private func serviceFinding(_ file: ClusterConfig, _ nodes: [ClusterConfig.Node]) -> Finding? {
-        let variables = ConfigFile.serviceVariables(beside: config.path)
+        // The cluster file has been loaded, which has reported any fault of `roost.env`.
+        let variables = (try? ConfigFile.serviceVariables(beside: config.path)) ?? [:]
         guard let name = variables["ROOST_NODE"] else { return nil }
         guard let named = file.nodes.first(where: { $0.id.name == name }) else {
             if variables["ROOST_OPTIONS"]?.contains("--peer-port") == true { return nil }

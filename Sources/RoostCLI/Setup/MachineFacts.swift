@@ -135,16 +135,17 @@ extension MachineFacts {
     }
 
     private mutating func read(_ path: String) {
+        let bytes: [UInt8]?
+        do { bytes = try BoundedFile.read(path, atMost: Self.maxFileBytes) } catch {
+            return fileProblems.append(Failure("\(path) \(error.reason)", .noPermission))
+        }
+        guard let bytes else { return fileProblems.append(Failure("\(path) is larger than 1 MiB", .configuration)) }
         do {
-            let bytes = try BoundedFile.read(path, atMost: Self.maxFileBytes)
-            // A node accepts `cluster.json` in several encodings, so that file is converted to UTF-8. Other files must
-            // keep their bytes.
-            let utf8 = path == SetupPaths.cluster ? bytes.map(TextEncoding.utf8) : bytes
-            files[path] = utf8.flatMap { String(validating: $0, as: UTF8.self) }
-            guard files[path] == nil else { return }
-            fileProblems.append(Failure("\(path) must be text in UTF-8, of at most 1 MiB", .configuration))
+            let text = try TextEncoding.text(bytes, orUTF16: path == SetupPaths.cluster)
+            // Other programs read the other files, so those keep their line ends and byte order marks.
+            files[path] = path == SetupPaths.cluster ? text : String(decoding: bytes, as: UTF8.self)
         } catch {
-            fileProblems.append(Failure("\(path) \(error.reason)", .noPermission))
+            fileProblems.append(Failure("\(path) \(error.reason)", .configuration))
         }
     }
 

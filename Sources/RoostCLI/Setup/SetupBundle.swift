@@ -45,7 +45,9 @@ struct SetupBundle: Codable, Equatable {
     }
 
     static func parse(_ bytes: [UInt8], name: String) throws -> SetupBundle {
-        let bundle = try? JSONDecoder().decode(Self.self, from: Data(TextEncoding.utf8(from: bytes)))
+        let text: String
+        do { text = try TextEncoding.text(bytes) } catch { throw Failure("--bundle: \(name) \(error.reason)", .usage) }
+        let bundle = try? JSONDecoder().decode(Self.self, from: Data(text.utf8))
         guard let bundle, bundle.format == currentFormat, bundle.isWellFormed else {
             throw Failure(
                 "--bundle: \(name) is not a whole bundle that this version of roost setup --machine has written", .usage

@@ -60,6 +60,8 @@ struct AdminToken: ParsableArguments, Sendable {
         guard let file = FileHandle(forReadingAtPath: path), let data = try? file.read(upToCount: 16_384) else {
             throw Failure("--admin-token-file: \(path) cannot be read, or is empty", .usage)
         }
-        return String(decoding: data, as: UTF8.self).trimmingCharacters(in: .whitespacesAndNewlines)
+        do { return try TextEncoding.text(data).trimmingCharacters(in: .whitespacesAndNewlines) } catch {
+            throw Failure("--admin-token-file: \(path) \(error.reason)", .usage)
+        }
     }
 }

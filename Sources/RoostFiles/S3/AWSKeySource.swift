@@ -128,8 +128,9 @@ enum AWSKeySource: Sendable, Equatable {
         else {
             throw S3Failure(.setup, "no keys for S3: \(path) must be a file of up to 1 MiB that this user can read")
         }
-        let text = String(decoding: TextEncoding.utf8(from: Array(data)), as: UTF8.self)
-        return text.trimmingCharacters(in: .whitespacesAndNewlines)
+        do { return try TextEncoding.text(data).trimmingCharacters(in: .whitespacesAndNewlines) } catch {
+            throw S3Failure(.setup, "no keys for S3: \(path) \(error.reason)")
+        }
     }
 
     private static func keys(of profile: String, in text: String) -> AWSKeys? {

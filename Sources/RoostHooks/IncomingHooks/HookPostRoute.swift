@@ -62,6 +62,7 @@ struct HookPostRoute: FeaturePart {
     }
 
     private func post(_ body: ByteBuffer, by hook: IncomingHook, headers: HTTPHeaders) async throws {
+        if TextEncoding.isUTF16(body.readableBytesView) { throw Problem(.badRequest, "utf16_not_supported", "") }
         guard let payload = SlackPayload(Array(body.readableBytesView)) else {
             throw Problem(.badRequest, "invalid_payload", "")
         }

@@ -12,7 +12,7 @@ package struct AccessFailure: Error {
     init(_ path: String) { message = "\(path): \(String(cString: strerror(errno)))" }
 }
 
-/// A text that is read once, a piece at a time. It comes out as UTF-8, even if it was saved as UTF-16.
+/// A text in UTF-8 that is read once, a piece at a time. A byte order mark is skipped.
 struct ByteSource {
     static let maxLineBytes = 16 << 20
 
@@ -22,30 +22,13 @@ struct ByteSource {
     private var piece: [UInt8] = []
     private var position = 0
 
-    /// - Parameter pieces: returns the next piece of the input, and an empty piece at the end. Only the last piece with
-    ///   content may have an odd length, because UTF-16 is converted two bytes at a time.
+    /// - Parameter pieces: returns the next piece of the input, and an empty piece at the end.
     init(_ name: String, pieces: @escaping () throws -> [UInt8]) throws {
         self.name = name
-        let first = try pieces()
-        let start = Array(first.prefix(2))
-        let isLittle = start == [0xff, 0xfe] || start.count == 2 && start[0] != 0 && start[1] == 0
-        let isBig = start == [0xfe, 0xff] || start.count == 2 && start[0] == 0 && start[1] != 0
-        if isLittle || isBig {
-            var held: [UInt16] = []
-            func converted(_ bytes: [UInt8]) -> [UInt8] {
-                var units = held
-                for index in stride(from: 1, to: bytes.count, by: 2) {
-                    let unit = UInt16(bytes[index - 1]) << 8 | UInt16(bytes[index])
-                    units.append(isBig ? unit : unit.byteSwapped)
-                }
-                held = units.count > 1 && units.last.map(UTF16.isLeadSurrogate) == true ? [units.removeLast()] : []
-                return Array(String(decoding: units, as: UTF16.self).utf8)
-            }
-            piece = converted(first)
-            more = { converted(try pieces()) }
-        } else {
-            piece = first
-            more = pieces
+        more = pieces
+        piece = try pieces()
+        if piece.starts(with: [0xff, 0xfe]) || piece.starts(with: [0xfe, 0xff]) || piece.prefix(4).contains(0) {
+            throw InputFlaw("\(name) is UTF-16, or no text: use the file as it was exported, or save it as UTF-8")
         }
         while piece[position...].starts(with: [0xef, 0xbb, 0xbf]) { position += 3 }
     }

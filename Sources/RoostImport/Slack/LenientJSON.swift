@@ -1,45 +1,29 @@
+internal import Foundation
+
 /// Reads the sloppy JSON that shell scripts paste together for a webhook, so that a small mistake does not lose an
 /// alert. Valid JSON keeps its meaning.
 enum LenientJSON {
     private typealias Text = ArraySlice<Unicode.Scalar>
 
     private static let pythonLiterals: [String: String] = ["True": "true", "False": "false", "None": "null"]
-    /// The characters that the bytes 0x80 to 0x9f stand for in Windows-1252. All other bytes are the same as in
-    /// Latin-1.
-    private static let windowsCharacters: [Unicode.Scalar] = Array("€?‚ƒ„…†‡ˆ‰Š‹Œ?Ž??‘’“”•–—˜™š›œ?žŸ".unicodeScalars)
-    /// These bytes often begin a character in UTF-8, and hardly ever end a word in Latin-1.
-    private static let commonLeadBytes: [UInt8] = [0xc2, 0xc3, 0xd0, 0xd1, 0xe2, 0xf0]
 
     /// Parses the bytes as one JSON object. Returns nil if they are anything else.
     static func object(in bytes: [UInt8]) -> JSON? {
-        // `ByteSource` converts UTF-16 to UTF-8, and drops a byte order mark.
-        guard var given = try? source(of: bytes) else { return nil }
-        var narrow: [UInt8] = []
-        while let byte = try? given.next() { narrow.append(byte) }
-        guard let reader = try? JSONReader(source(of: Array(repaired(decoded(narrow)).utf8))),
+        var rest = Array(repaired(Text(decoded(bytes).unicodeScalars)).utf8)
+        guard let reader = try? JSONReader(ByteSource("payload") { exchange(&rest, with: []) }),
             (try? reader.peek()) == "{", let json = try? reader.value(), (try? reader.end()) != nil
         else { return nil }
         return json
     }
 
-    private static func source(of bytes: [UInt8]) throws -> ByteSource {
-        var rest = bytes
-        return try ByteSource("payload") { exchange(&rest, with: []) }
-    }
-
-    /// Decodes the bytes as UTF-8, in which a character that was cut off becomes U+FFFD. Bytes that do not look like
-    /// UTF-8 are decoded as Windows-1252.
-    private static func decoded(_ bytes: [UInt8]) -> Text {
+    /// Decodes the bytes as UTF-8, in which a character that was cut off becomes U+FFFD. They are decoded as
+    /// Windows-1252 if they have no UTF-8 beyond ASCII, not even the first half of an emoji.
+    private static func decoded(_ bytes: [UInt8]) -> String {
         let text = String(decoding: bytes, as: UTF8.self)
-        let beyondASCII: [Unicode.Scalar] = text.unicodeScalars.filter { !$0.isASCII }
-        let rest = bytes.drop { $0 < 0x80 }
-        let isCut =
-            beyondASCII.count == 1 && commonLeadBytes.contains(rest.first ?? 0)
-            && !Unicode.Scalar(rest.first { $0 < 0x80 } ?? 0).properties.isAlphabetic
-        if isCut || beyondASCII.contains(where: { $0 != "\u{fffd}" }) || text.utf8.elementsEqual(bytes) {
-            return Text(text.unicodeScalars)
-        }
-        return Text(bytes.map { $0 & 0xe0 == 0x80 ? windowsCharacters[Int($0 & 0x1f)] : Unicode.Scalar($0) })
+        let isUTF8 =
+            text.utf8.elementsEqual(bytes) || bytes.contains([0xf0, 0x9f])
+            || text.unicodeScalars.contains { !$0.isASCII && $0 != "\u{fffd}" }
+        return isUTF8 ? text : String(bytes: bytes, encoding: .windowsCP1252) ?? text
     }
 
     /// Drops trailing commas, and puts double quotes around all keys and strings.

@@ -1,12 +1,13 @@
 internal import Foundation
 internal import RoostServer
 
-/// Splits an import file into its JSON objects, however it was saved: with any line ends, byte order marks and blank
-/// lines, in UTF-8 or UTF-16. An object may span lines, or share a line with the next object, as it does where two
-/// files were joined.
+/// Splits an import file into its lines, each of which should hold one JSON object. The file may have any line ends,
+/// blank lines, and byte order marks, also where two files were joined.
 struct ImportText: Sequence, IteratorProtocol {
     /// A line lists all reactions or votes of a message, or all threads of a member, so it can be very long.
     private static let maxObjectBytes = 1 << 30
+    /// A file in UTF-16 is converted in memory.
+    private static let maxUTF16Bytes = 1 << 30
     static let chunkBytes = 1 << 16
 
     /// The file's text in UTF-8.
@@ -16,51 +17,25 @@ struct ImportText: Sequence, IteratorProtocol {
 
     init(_ data: Data) { self.data = data }
 
-    /// Returns the line number and the byte range of the next object. Text that does not begin with `{` is returned up
-    /// to the end of its line.
+    /// Returns the number and the byte range of the next line that is not blank, without its indentation.
     mutating func next() -> (line: Int, bytes: Range<Int>)? {
         let data = data
         return data.withUnsafeBytes { (bytes: UnsafeRawBufferPointer) -> (line: Int, bytes: Range<Int>)? in
             while position < bytes.count {
+                let byte = bytes[position]
                 if bytes[position...].starts(with: [0xef, 0xbb, 0xbf]) {
                     position += 3
-                } else if [0x20, 0x09, 0x0a, 0x0c, 0x0d, 0x1a].contains(bytes[position]) {
-                    advance(in: bytes)
+                } else if [0x20, 0x09, 0x0a, 0x0c, 0x0d, 0x1a].contains(byte) {
+                    position += 1
+                    if byte == 0x0a || byte == 0x0d && bytes[position...].first != 0x0a { line += 1 }
                 } else {
-                    let start = (line: line, position: position)
-                    skipObject(in: bytes)
-                    return (start.line, start.position..<position)
+                    let start = position
+                    while position < bytes.count, bytes[position] != 0x0a, bytes[position] != 0x0d { position += 1 }
+                    return (line, start..<position)
                 }
             }
             return nil
         }
-    }
-
-    private mutating func skipObject(in bytes: UnsafeRawBufferPointer) {
-        let isObject = bytes[position] == UInt8(ascii: "{")
-        var depth = 0
-        var isInString = false
-        var isEscaped = false
-        repeat {
-            let byte = bytes[position]
-            if byte == 0x0a || byte == 0x0d {
-                // An object that was cut off must not swallow the next one.
-                if !isObject || isInString || bytes[position...].dropFirst().first == UInt8(ascii: "{") { return }
-            } else if isInString {
-                isInString = isEscaped || byte != UInt8(ascii: "\"")
-                isEscaped = !isEscaped && byte == UInt8(ascii: "\\")
-            } else {
-                isInString = byte == UInt8(ascii: "\"")
-                depth += byte == UInt8(ascii: "{") ? 1 : byte == UInt8(ascii: "}") ? -1 : 0
-            }
-            advance(in: bytes)
-        } while position < bytes.count && (depth > 0 || !isObject)
-    }
-
-    private mutating func advance(in bytes: UnsafeRawBufferPointer) {
-        let byte = bytes[position]
-        position += 1
-        if byte == 0x0a || byte == 0x0d && bytes[position...].first != 0x0a { line += 1 }
     }
 
     /// Returns why the text is not worth giving to a JSON parser and what the user can do about it, or nil if it has no
@@ -69,19 +44,20 @@ struct ImportText: Sequence, IteratorProtocol {
         if text.first == UInt8(ascii: "[") {
             return "the file is a JSON array, not one object on each line: convert it with jq -c '.[]'"
         }
+        if text.elementsEqual("{".utf8) { return "an object spans several lines: convert the file with jq -c ." }
         if text.count > maxObjectBytes { return "the object is larger than \(maxObjectBytes >> 30) GiB" }
         if text.withUnsafeBytes({ (bytes: UnsafeRawBufferPointer) in bytes.contains { $0 < 0x09 } }) {
-            return "not text in UTF-8: unpack the file if it is compressed, or save all of it as UTF-8"
+            return "not text in UTF-8: unpack the file if it is compressed. If any of it is UTF-16, save all as UTF-8"
         }
         guard String(validating: text, as: UTF8.self) == nil else { return nil }
         return "not UTF-8: if the file is in Latin-1 or Windows-1252, convert it with iconv -f cp1252 -t utf-8"
     }
 }
 
-/// Loads an import file. An import reads its file twice, so a pipe or a text in UTF-16 is first copied to a temporary
-/// file without a name.
+/// Loads an import file. An import reads its file twice, so a pipe is first copied to a temporary file without a name.
 extension ImportText {
-    /// Returns the file as UTF-8, mapped into memory. The path `-` means standard input.
+    /// Returns the file as UTF-8. A file that is UTF-8 already is only mapped into memory. The path `-` means
+    /// standard input.
     static func load(_ path: String) throws -> Data {
         let file = path == "-" ? STDIN_FILENO : open(path, O_RDONLY | O_CLOEXEC)
         guard file >= 0 else { throw failure(path) }
@@ -101,18 +77,14 @@ extension ImportText {
     }
 
     private static func inUTF8(_ data: Data) throws -> Data {
-        guard var units = TextEncoding.utf16Units(of: data)?.makeIterator() else { return data }
-        var codec = UTF16()
-        return try spooled { chunk in
-            while chunk.count < chunkBytes {
-                switch codec.decode(&units) {
-                case .scalarValue(let scalar): chunk += scalar.utf8
-                // Invalid UTF-16 becomes a zero byte, for which `flaw(of:)` later refuses the line.
-                case .error: chunk.append(0)
-                case .emptyInput: return
-                }
-            }
+        guard TextEncoding.hasUTF16Mark(data) else { return data }
+        guard data.count <= maxUTF16Bytes, let text = String(data: data, encoding: .utf16) else {
+            throw NodeRunError(
+                .damaged,
+                "the file is UTF-16 that is damaged or larger than \(maxUTF16Bytes >> 30) GiB: "
+                    + "convert it with iconv -f utf-16 -t utf-8")
         }
+        return Data(text.utf8)
     }
 
     /// Writes chunks to a temporary file, and returns that file mapped into memory.

@@ -53,9 +53,13 @@ struct SurveyFile: Codable {
         guard let data = FileManager.default.contents(atPath: path) else {
             throw NodeRunError(.noInput, "--with \(path): it can't be read")
         }
+        let text: String
+        do { text = try TextEncoding.text(data) } catch {
+            throw NodeRunError(.damaged, "--with \(path) \(error.reason)")
+        }
         let decoder = JSONDecoder()
         decoder.keyDecodingStrategy = .convertFromSnakeCase
-        guard let survey = try? decoder.decode(SurveyFile.self, from: data).survey else {
+        guard let survey = try? decoder.decode(SurveyFile.self, from: Data(text.utf8)).survey else {
             throw NodeRunError(.damaged, "--with \(path): it is not a survey of this version")
         }
         return survey

@@ -53,7 +53,7 @@ struct PushWebhook: Sendable {
             let seconds = response?.retryAfterSeconds.map { Int($0) }
             return users.joined().map { ($0, .failed(retryAfterSeconds: seconds)) }
         }
-        let answer = try? JSONBody(ByteBuffer(bytes: TextEncoding.utf8(from: Array(response.body.readableBytesView))))
+        let answer = try? JSONBody(ByteBuffer(string: TextEncoding.text(response.body.readableBytesView)))
         let rejected = Set(answer?["rejected"] as [Rejected]? ?? [])
         return users.joined().map { push in
             let device = Rejected.device(push.target.user, push.target.device.text)

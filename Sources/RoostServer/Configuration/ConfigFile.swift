@@ -23,27 +23,31 @@ package enum ConfigFile {
         let url = URL(fileURLWithPath: path)
         let directory = url.standardizedFileURL.deletingLastPathComponent().path
         // systemd gives these to the service, and a command in a shell needs the same.
-        let beside = serviceVariables(beside: path)
+        let beside = try serviceVariables(beside: path)
         return try parse(
-            try read(path, atMost: maxBytes), name: url.lastPathComponent, directory: directory,
+            try read(path, atMost: maxBytes, orUTF16: true), name: url.lastPathComponent, directory: directory,
             environment: ProcessInfo.processInfo.environment.merging(beside) { own, _ in own }, features: features,
             for: reader)
     }
 
-    /// The variables of the `roost.env` in the directory of a cluster file. Empty if that cannot be read.
-    package static func serviceVariables(beside path: String) -> [String: String] {
-        let directory = URL(fileURLWithPath: path).standardizedFileURL.deletingLastPathComponent().path
-        return (try? read(directory + "/roost.env", atMost: maxBytes)).map(ConfigReferences.variables) ?? [:]
+    /// The variables of the `roost.env` in the directory of a cluster file. Empty if this user cannot open such a file.
+    package static func serviceVariables(beside path: String) throws(ConfigError) -> [String: String] {
+        let file = URL(fileURLWithPath: path).standardizedFileURL.deletingLastPathComponent().path + "/roost.env"
+        guard (try? BoundedFile.read(file, atMost: maxBytes)) != nil else { return [:] }
+        return ConfigReferences.variables(in: try read(file, atMost: maxBytes))
     }
 
     /// The text of a small file, in UTF-8.
-    package static func read(_ path: String, atMost limit: Int) throws(ConfigError) -> [UInt8] {
+    /// - Parameter orUTF16: whether the file may also be UTF-16 with a byte order mark.
+    package static func read(_ path: String, atMost limit: Int, orUTF16: Bool = false) throws(ConfigError) -> [UInt8] {
         let bytes: [UInt8]?
         do { bytes = try BoundedFile.read(path, atMost: limit) } catch {
             throw ConfigError(path: path, reason: error.reason)
         }
         guard let bytes else { throw ConfigError(path: path, reason: "is larger than \(limit >> 10) KiB") }
-        return TextEncoding.utf8(from: bytes)
+        do { return Array(try TextEncoding.text(bytes, orUTF16: orUTF16).utf8) } catch {
+            throw ConfigError(path: path, reason: error.reason)
+        }
     }
 
     /// - Parameters:

@@ -1,29 +1,37 @@
-/// Reads text files in the encodings in which editors and shells save them.
+internal import Foundation
+
+/// Decodes the text files that people give to Roost.
 package enum TextEncoding {
-    /// Converts the text to UTF-8, without a byte order mark and with `\n` as its line ending. The input may be UTF-16,
-    /// which Windows PowerShell writes.
-    package static func utf8(from bytes: [UInt8]) -> [UInt8] {
-        var text = utf16Units(of: bytes).map { Array(String(decoding: Array($0), as: UTF16.self).utf8) } ?? bytes
-        let mark = Array("\u{feff}".utf8)
-        while text.starts(with: mark) { text.removeFirst(mark.count) }
-        return text.replacing([0x0d, 0x0a], with: [0x0a]).map { $0 == 0x0d ? 0x0a : $0 }
+    package struct Refusal: Error {
+        /// What is wrong and what to do, worded to follow the file's path in an error message.
+        package let reason: String
     }
 
-    /// Returns the text's UTF-16 code units, or nil if it is not UTF-16. Without a byte order mark, UTF-16 is
-    /// recognised by the zero byte in the first character, which is expected to be ASCII.
-    package static func utf16Units<Bytes: Collection<UInt8>>(of bytes: Bytes) -> LazyMapSequence<StrideTo<Int>, UInt16>?
-    where Bytes.Index == Int {
-        guard bytes.count >= 2 else { return nil }
-        let high = bytes.starts(with: [0xff, 0xfe]) || bytes[1] == 0 ? 1 : 0
-        guard high == 1 || bytes.starts(with: [0xfe, 0xff]) || bytes[0] == 0 else { return nil }
-        return stride(from: 0, to: bytes.count - 1, by: 2).lazy.map {
-            UInt16(bytes[$0 + high]) << 8 | UInt16(bytes[$0 + 1 - high])
+    /// Whether the bytes begin with the byte order mark of UTF-16.
+    package static func hasUTF16Mark(_ bytes: some Collection<UInt8>) -> Bool {
+        bytes.starts(with: [0xff, 0xfe]) || bytes.starts(with: [0xfe, 0xff])
+    }
+
+    /// Whether the bytes begin as UTF-16 does: with its byte order mark, or with the zero byte of an ASCII character.
+    package static func isUTF16(_ bytes: some Collection<UInt8>) -> Bool {
+        hasUTF16Mark(bytes) || bytes.prefix(2).contains(0)
+    }
+
+    /// Decodes UTF-8. The text has no byte order mark, and its lines end with `\n`.
+    /// - Parameter orUTF16: whether UTF-16 with a byte order mark is decoded too.
+    package static func text(_ bytes: some Collection<UInt8>, orUTF16: Bool = false) throws(Refusal) -> String {
+        let encoding: String.Encoding = orUTF16 && hasUTF16Mark(bytes) ? .utf16 : .utf8
+        if encoding == .utf8, isUTF16(bytes) {
+            throw Refusal(reason: "is UTF-16\(orUTF16 ? " without a byte order mark" : ""): save it as UTF-8")
         }
+        guard let text = String(data: Data(bytes), encoding: encoding) else {
+            throw Refusal(reason: "is not text in UTF-8: if it is the right file, save it as UTF-8")
+        }
+        return text.replacing("\r\n", with: "\n").replacing("\r", with: "\n")
     }
 
     /// Returns advice for the JSON syntax error at `offset`, if it is a mistake that editors or people often make.
     static func advice(for bytes: [UInt8], at offset: Int) -> String? {
-        guard String(validating: bytes, as: UTF8.self) != nil else { return "save the file as UTF-8" }
         let previous = bytes.prefix(offset).last { $0 > 0x20 }
         switch String(decoding: bytes.dropFirst(offset).prefix(4), as: UTF8.self).unicodeScalars.first {
         case "/"?, "#"?: return "JSON has no comments"

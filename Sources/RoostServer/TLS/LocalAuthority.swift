@@ -27,9 +27,11 @@ package struct LocalAuthority: Sendable {
 
     /// The CA that is there.
     package func load() throws(CertificateError) -> CertificateAuthority {
-        try CertificateAuthority(
-            certificatePEM: String(decoding: PrivateFile.read(certificate), as: UTF8.self),
-            keyPEM: String(decoding: PrivateFile.read(key), as: UTF8.self))
+        func text(of path: String) throws(CertificateError) -> String {
+            let bytes = try PrivateFile.read(path)
+            do { return try TextEncoding.text(bytes) } catch { throw CertificateError("\(path) \(error.reason)") }
+        }
+        return try CertificateAuthority(certificatePEM: text(of: certificate), keyPEM: text(of: key))
     }
 
     /// Makes a CA where there is none.

@@ -296,11 +296,4 @@ struct WhatsAppTests {
         let senders = try ["x", "y"].map { try chat("20/02/2023, 10:00 - Anna: \($0)").messages[0]["sender_id"].text }
         #expect(Set(senders + ["anna"]).count == 3)
     }
-
-    @Test func utf16IsRead() throws {
-        let bytes = "\u{feff}20/02/2023, 10:00 - A: 🙂🙂🙂🙂🙂🙂🙂🙂\r\n20/02/2023, 10:00 - A: x".utf16.flatMap {
-            [UInt8($0 & 255), UInt8($0 >> 8)]
-        }
-        #expect(try MemoryArchive(["chat.txt": bytes]).history(.whatsapp).messageCount == 2)
-    }
 }

@@ -56,8 +56,9 @@ import Testing
         ("windows-1251", [0xd7, 0xe0, 0xe9], "Чай"), ("Shift_JIS", [0x82, 0xa8, 0x92, 0x83, 0x95, 0x5c], "お茶表"),
         ("ISO-8859-1", [0x54, 0x68, 0xe9, 0x92, 0x73, 0x81], "Thé’s"), ("gb2312", [0xb2, 0xe8], "茶"),
         ("euc-kr", [0xc2, 0xf7], "차"), ("iso-8859-2", [0xa3], "Ł"), ("Shift_JIS", Array("Tea".utf8), "Tea"),
-        // These two name the wrong encoding.
-        ("ISO-8859-1", Array("Thé".utf8), "Thé"), ("utf-8", [0x54, 0x68, 0xe9], "Thé"),
+        ("utf-8", Array("Thé".utf8), "Thé"), ("unknown", Array("Thé".utf8), "Thé"),
+        // A page that can say this in ASCII is not UTF-16.
+        ("UTF-16", Array("Thé".utf8), "Thé"),
     ]
 
     @Test(arguments: encoded)
@@ -72,6 +73,10 @@ import Testing
     @Test func oddEncodings() {
         let wide: [UInt8] = [0xff, 0xfe] + Self.tag.utf8.flatMap { [$0, 0] }
         #expect(PageSummary(wide, contentType: "text/html")?.title == "Tea")
+        let marked = Array("\u{feff}<title>Thé</title>".utf8)
+        #expect(PageSummary(marked, contentType: "text/html; charset=iso-8859-1")?.title == "Thé")
+        let undeclared = Array("<title>Th".utf8) + [0xe9] + Array("</title>".utf8)
+        #expect(PageSummary(undeclared, contentType: "text/html") == nil)
         let cut = Array("<title>Чай</title><meta name=description content='Ч".utf8).dropLast() + Array("'>".utf8)
         #expect(PageSummary(Array(cut), contentType: "text/html")?.title == "Чай")
         #expect(PageEncoding.utf8(of: [0xe9], labelled: "iso-2022-cn-ext") == nil)
