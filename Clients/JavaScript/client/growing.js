@@ -43,5 +43,5 @@ export class Growing {
 }
 
 /** The length of the string that these bytes of UTF-8 stand for. React Native has no `TextDecoder`. */
-const decodedLength = (/** @type {Uint8Array} */ bytes) =>
+export const decodedLength = (/** @type {Uint8Array} */ bytes) =>
   bytes.reduce((sum, byte) => sum + (byte >= 0xf0 ? 2 : Number(byte >> 6 !== 2)), 0)

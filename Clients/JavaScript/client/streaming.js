@@ -1,5 +1,6 @@
-// The sender's side of streamed answers. It is loaded on demand, and imports nothing: where a node has joined the other
-// modules into one script, an import would load a second copy.
+// The sender's side of streamed answers. It is loaded on demand.
+
+import { decodedLength } from './growing.js'
 
 /** @typedef {import('./wire').Frame} Frame */
 
@@ -13,9 +14,6 @@ const TOO_LONG = 'the answer is longer than a message may be, and was cut off: a
 
 const bytesOf = (/** @type {string} */ text) => new TextEncoder().encode(text)
 const sizeOf = (/** @type {string} */ text) => bytesOf(JSON.stringify(text)).length - 2
-/** The length of the string that these bytes of UTF-8 stand for. React Native has no `TextDecoder`. */
-const decodedLength = (/** @type {Uint8Array} */ bytes) =>
-  bytes.reduce((sum, byte) => sum + (byte >= 0xf0 ? 2 : Number(byte >> 6 !== 2)), 0)
 
 /**
  * Decides which pieces to write and when, without a socket or a clock. Call a method for each thing that happens, then
