@@ -90,7 +90,8 @@ export interface RoostState {
   status: Status
   /**
    * Why it is not online, if a node has said so. With `sign_on_required`, the token is paused until its user signs on
-   * again, on any device. Everything is kept, and the client goes on trying.
+   * again, on any device. Everything is kept, and the client goes on trying. With `node_too_old`, the client is `idle`
+   * until the nodes are upgraded and `connect` is called again.
    */
   error: RoostError | null
   /** Null until somebody has signed in. */
@@ -232,7 +233,7 @@ export class Roost implements Live<RoostState> {
   conversations(): Conversations
   /**
    * Loads the threads that one follows, or only those with unread replies. Each call gives a list of its own, which is
-   * live until it is closed. It needs a connection, and rejects with `unsupported` if the nodes are older than 1.2.
+   * live until it is closed. It needs a connection.
    */
   threads(options?: { unread?: boolean }): Promise<Threads>
   /**
@@ -298,7 +299,7 @@ export class Roost implements Live<RoostState> {
   /** The same for an `avatar` that is an uploaded photo; null for any other. One has to be signed in. */
   avatarURL(avatar: string | null, options?: { fresh?: boolean }): Promise<string | null>
 
-  // -- scheduled messages, which need a connection, and reject with `unsupported` if the nodes are older than 1.4
+  // -- scheduled messages, which need a connection
 
   /**
    * Uploads the files, and has the cluster send the message at its time. In the `self` conversation it is a reminder.
@@ -317,7 +318,7 @@ export class Roost implements Live<RoostState> {
   /**
    * Opens the microphone, and the camera if there is one and `video` is set, and then calls. From then on `call` tells
    * what happens. If that user's call is ringing here, this answers it. Rejects with `in_call`, `insecure` (the page
-   * has no HTTPS), `no_webrtc`, `unsupported`, `unreachable`, or with the `DOMException` of `getUserMedia`.
+   * has no HTTPS), `no_webrtc`, `unreachable`, or with the `DOMException` of `getUserMedia`.
    */
   startCall(userId: string, options?: { video?: boolean }): Promise<void>
 
@@ -459,8 +460,8 @@ export interface MessagePage {
 
 export interface Found extends Message {
   /**
-   * Joined, the passage around the first match; the odd indexes are the matches. Missing from a 1.0 server, and if the
-   * message was edited during the search.
+   * Joined, the passage around the first match; the odd indexes are the matches. It is missing if the message was
+   * edited during the search.
    */
   readonly excerpt?: string[]
 }
@@ -505,7 +506,7 @@ declare class Conversations implements Live<ConversationsState> {
   markRead(conversationId: string, options?: { threads?: boolean }): void
   /** `until`: milliseconds since 1970, by `roost.now()`; true: for ever; false: not any more. */
   mute(conversationId: string, until?: number | boolean): Promise<void>
-  /** Null follows `me.notify`. Rejects with `unsupported` if the nodes are older than 1.4. */
+  /** Null follows `me.notify`. */
   setNotify(conversationId: string, notify: NotifyLevel | null): Promise<void>
   archive(conversationId: string, archived?: boolean): Promise<void>
   pin(conversationId: string, pinned?: boolean): Promise<void>
@@ -826,7 +827,7 @@ declare class Chat extends MessageList<ChatState> {
   /**
    * Opens the thread of a message, which need not have replies yet; of a reply, the thread that it is in. `history` is
    * how many replies to have at once (default 50). Without a connection it shows what is stored. Rejects with
-   * `unknown_message`, or with `unsupported` if the nodes are older than 1.2.
+   * `unknown_message`.
    */
   thread(seq: number, options?: { history?: number }): Promise<Thread>
   /**
@@ -1261,7 +1262,6 @@ export interface ProfileChange {
   /** At most 256 characters. */
   about?: string | null
   status?: Partial<UserStatus> | null
-  /** Rejects with `unsupported` if the nodes are older than 1.4. */
   notify?: NotifyLevel
   meta?: Json
 }
@@ -1625,7 +1625,8 @@ export class RoostError extends Error {
   /**
    * The server's code (docs/reference/client-protocol.md), such as `not_member`, or one of the client's own:
    * `unreachable`, `unauthorized`, `closed`, `full` (too much waits to be sent), `discarded`, `unreadable` (a file to
-   * send is gone), `replaced`, `storage`, `storage_denied`, `unsupported` (the node is too old for it).
+   * send is gone), `replaced`, `storage`, `storage_denied`, `unsupported` (the platform cannot do it), `node_too_old`
+   * (the node is older than Roost 1.5).
    */
   readonly code: string
   /** Of an answer by HTTP. */

@@ -75,7 +75,7 @@ export class ProvidedClient extends Roost {
   snapshot() {
     const state = super.snapshot()
     if (state.status !== 'idle') return { ...state, error: state.error ?? this.#error }
-    return { ...state, status: this.#idleStatus, retryAt: this.#retryAt, error: this.#error }
+    return { ...state, status: this.#idleStatus, retryAt: this.#retryAt, error: state.error ?? this.#error }
   }
 
   /** @param {RoostOptions['getToken']} getToken */
@@ -169,7 +169,7 @@ export class ProvidedClient extends Roost {
   #failed(error) {
     this.#lastMe = this.me
     if (error?.code === 'unauthorized') return this.#show('signedOut')
-    if (error?.code === 'replaced') return this.#show('idle')
+    if (['replaced', 'node_too_old'].includes(error?.code)) return this.#show('idle')
     const delay = retryDelay(this.#failures++)
     this.#show('offline', error)
     this.#retryAt = Date.now() + delay

@@ -20,14 +20,11 @@ export class Blocks {
   }
 
   /**
-   * When the user blocks or unblocks somebody, their own profile comes again and does not say why. Nodes before version
-   * 1.2 send only the direct conversation again.
+   * When the user blocks or unblocks somebody, their own profile comes again and does not say why.
    * @param {import('./wire').Frame} frame of the session
    */
   hear(frame) {
-    const { op, conversation } = frame
-    const isDirect = op === 'conversation' && conversation.members && conversation.type === 'direct'
-    if (isOwnProfile(frame, this.#core.state.me) || isDirect) this.load().catch(this.#retry)
+    if (isOwnProfile(frame, this.#core.state.me)) this.load().catch(this.#retry)
   }
 
   async load() {

@@ -1,4 +1,4 @@
-import { isTemporary, notifyUnsupported, unlessRetryable } from './errors.js'
+import { isTemporary, unlessRetryable } from './errors.js'
 import { sayRead, seeing } from './reading.js'
 import { isEvent } from './timeline.js'
 
@@ -42,9 +42,7 @@ export class Catalog {
    * @param {string} path below `/conversations` @param {Partial<ConversationRecord>} change
    */
   async change(path, change) {
-    const changed = await this.#core.http.put(`/conversations/${path}`, change)
-    this.learn([changed])
-    if ('notify' in change && !('notify' in changed)) throw notifyUnsupported()
+    this.learn([await this.#core.http.put(`/conversations/${path}`, change)])
   }
 
   /**

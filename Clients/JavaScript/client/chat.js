@@ -1,5 +1,4 @@
 import { onDemand } from './environment.js'
-import { unsupported } from './errors.js'
 import { Invites } from './invites.js'
 import { bindMembers } from './live.js'
 import { Members } from './members.js'
@@ -48,7 +47,7 @@ export class Chat extends MessageList {
   /** @param {number} seq */
   async thread(seq, { history = 50 } = {}) {
     const { openThread } = await onDemand.thread()
-    const parts = { MessageList, markThread, forgetMarks, between, unsupported }
+    const parts = { MessageList, markThread, forgetMarks, between }
     return openThread(this.#core, this, seq, history, this.#threads, parts)
   }
 

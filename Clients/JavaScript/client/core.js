@@ -67,6 +67,8 @@ export class Core {
   maxFrame = Infinity
   /** The session is at a node that reaches no majority of its cluster. */
   isLimited = false
+  /** The connection has stopped because the node is older than version 1.5. */
+  isNodeTooOld = false
   /** @type {Set<(frame: Frame) => void>} the answers that this tab is streaming, and its open threads */
   listeners = new Set()
 
@@ -179,6 +181,7 @@ export class Core {
     this.#ignoreReturns()
     this.tabs.leave()
     this.http.isOffline = false
+    this.isNodeTooOld = false
   }
 
   /** Ends this tab's part in the connection, and empties its memory. The store stays as it is. */
@@ -319,6 +322,7 @@ export class Core {
         this.http.isOffline = frame.status === 'offline'
         this.http.isPaused = Boolean(frame.isPaused)
         this.isLimited = Boolean(frame.limited)
+        this.isNodeTooOld = Boolean(frame.isNodeTooOld)
         if (frame.status === 'online') this.people.retry()
         // Another tab may have resumed the connection.
         if (frame.status === 'online') this.isSuspended = false

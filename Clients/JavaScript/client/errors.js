@@ -45,8 +45,9 @@ export const PAUSED = 'sign_on_required'
 
 export const deletedGroup = () => new RoostError('unknown_conversation', 'the group was deleted', { status: 404 })
 
-export const notifyUnsupported = () => new RoostError('unsupported', 'notify needs Roost 1.4: upgrade the nodes')
-
-export const UNSUPPORTED = { code: 'unsupported', detail: 'threads and polls need Roost 1.2: upgrade the nodes' }
-
-export const unsupported = () => new RoostError(UNSUPPORTED.code, UNSUPPORTED.detail)
+/**
+ * Returns the error for a node before version 1.5. See rule 2.13 of docs/internals/sdk-behaviour.md.
+ * @param {number} [status] of the response that has shown the node's age
+ */
+export const nodeTooOld = status => new RoostError('node_too_old',
+  'this SDK needs Roost 1.5 or later, and the node is older: upgrade the nodes first', { status })

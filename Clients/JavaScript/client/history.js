@@ -128,7 +128,7 @@ export class History {
   async findMissing() {
     if (this.#isFinding) return false
     const { state } = this.#core
-    const missing = () => this.#timeline.missing(state.now, state.hasRevisions).slice(0, PAGE)
+    const missing = () => this.#timeline.missing(state.now).slice(0, PAGE)
     if (!this.#owed && !this.#isStale() && missing().length === 0) return false
     this.#isFinding = true
     try {
@@ -221,10 +221,7 @@ export class History {
     const { catalog, state } = this.#core
     const { root: thread } = this.#timeline
     const query = { ...range, ...(thread && { thread }), ...(this.#isMainLine && { main: 'true' }) }
-    const plain = () => catalog.messages(this.id, query)
-    if (!state.hasEvents || thread) return state.upToDate(await plain())
-    // A cluster gives no events until its last node is upgraded from 1.0.
-    const page = catalog.messages(this.id, { ...query, events: 'true' })
-    return state.upToDate(await page.catch(error => (error.status === 503 ? plain() : Promise.reject(error))))
+    const events = state.hasEvents && !thread && { events: 'true' }
+    return state.upToDate(await catalog.messages(this.id, { ...query, ...events }))
   }
 }

@@ -1,6 +1,6 @@
 import { causeOf } from './causes.js'
 import { isReactNative } from './environment.js'
-import { accountEndIn, PAUSED, RoostError } from './errors.js'
+import { accountEndIn, nodeTooOld, PAUSED, RoostError } from './errors.js'
 import { filePath, redirectsOf } from './nodes.js'
 import { Requests } from './requests.js'
 import { toJSON } from './sendable.js'
@@ -158,8 +158,8 @@ export class Http {
     if (body) headers['content-type'] = 'application/json'
     /** @type {RequestInit} */
     const init = { method, headers, body: body && toJSON(body) }
-    // Older nodes let caches keep a response, and serve it to the next user. A browser gets the option, because CORS
-    // forbids the header. React Native has no CORS, and would only add the time to the URL for the option.
+    // Without a node's `Cache-Control`, a cache would serve the response to the next user. A browser gets the option,
+    // because CORS forbids the header. React Native has no CORS, and would only add the time to the URL for the option.
     if (method === 'GET' && isReactNative) headers['cache-control'] = 'no-store'
     else if (method === 'GET') init.cache = 'no-store'
     return this.#read(node, this.requests.send(node, spare, { path: `/api${path}`, init, cancel }))
@@ -182,6 +182,8 @@ export class Http {
     if (status < 500) this.nodes.prefer(reply.node)
     if (response.ok) return value
     const { code = `http_${status}`, detail = response.statusText } = value ?? {}
+    // Nodes send this header since version 1.5, so an unknown route without it is one that an older node lacks.
+    if (code === 'not_found' && !response.headers.get('cache-control')) throw nodeTooOld(status)
     const retryAfter = Number(response.headers.get('retry-after') ?? 0) * 1_000
     const retryable = (status >= 500 && status !== DISK_FULL) || code === PAUSED
     const reason = status === 401 ? accountEndIn(value ?? {}) : undefined

@@ -1,7 +1,6 @@
 import { Bookmark } from './bookmark.js'
 import { Connection } from './connection.js'
 import { Dispatcher } from './dispatcher.js'
-import { fetchUpdates, outdatedBy } from './fallback.js'
 import { newId } from './ids.js'
 import { Lane } from './lane.js'
 import { mayChangeWatched, Watcher } from './presence.js'
@@ -9,7 +8,6 @@ import { Records, removeCopies } from './records.js'
 import { loadProfile, refresh } from './refresh.js'
 import { repeater } from './repeater.js'
 import { Session } from './session.js'
-import { offersState } from './state.js'
 import { timing } from './timing.js'
 
 /**
@@ -60,8 +58,6 @@ export class Leader {
   #retryProfile
   #isRetired = false
   #wasOnline = false
-  /** The session brings `updated` and `reload`. */
-  #isTold = false
   /** @type {Frame | null} for tabs that open later */
   #status = null
 
@@ -219,7 +215,6 @@ export class Leader {
     if (['append', 'resend', 'stop', 'error'].includes(op) && frame.seq && !frame.id) return this.#core.tell([frame])
     if (op === 'call' || op === 'call.signal') return this.#core.tell([frame])
     if (op === 'welcome' && time) this.#setClock(time * 1_000)
-    if (op === 'welcome') this.#isTold = offersState(frame)
     this.#core.blocks.hear(frame)
     if (!isCounted(frame)) this.#news.push(frame)
     // The bookmark needs these in their place among the messages.
@@ -236,7 +231,9 @@ export class Leader {
 
   /** @param {import('../client').Status} status @param {number | null} retryAt */
   #statusChanged(status, retryAt, limited = false) {
-    const told = (this.#status = { op: 'status', status, retryAt, limited, isPaused: this.#connection.isPaused })
+    const { isPaused } = this.#connection
+    const { isNodeTooOld } = this.#session
+    const told = (this.#status = { op: 'status', status, retryAt, limited, isPaused, isNodeTooOld })
     if (this.#isRetired) return
     this.#core.tell([status === 'signedOut' && this.#core.identity.isRevoked ? { ...told, reason: 'revoked' } : told])
     this.#dispatcher.setOnline(status === 'online')
@@ -266,10 +263,8 @@ export class Leader {
     await this.#emptied
     const { buffer } = this.#records
     for (const { conversation_id, seq } of arrived) if (seq) await this.#core.catalog.know(conversation_id)
-    const updates = this.#isTold ? [] : await fetchUpdates(this.#core, arrived)
     if (!buffer.isCurrent()) return
-    const frames = [...updates.filter(isReload), ...arrived, ...updates.filter(frame => !isReload(frame))]
-      .map(frame => (isReload(frame) ? Object.assign(frame, { epoch: newId() }) : frame))
+    const frames = arrived.map(frame => (isReload(frame) ? Object.assign(frame, { epoch: newId() }) : frame))
     const counted = frames.filter(isCounted)
     this.#core.apply(counted)
     this.#log.push(...frames)
@@ -300,7 +295,6 @@ export class Leader {
     const { buffer } = this.#records
     if (!buffer.isCurrent()) return
     const frames = (this.#shownNews = heard.flatMap(frame => this.#watcher.pass(this.#answer(frame))))
-    if (!this.#isTold) this.#arrivals.push(...frames.flatMap(frame => outdatedBy(this.#core, frame)))
     this.#core.apply(frames)
     // The other tabs have to hear of a refusal before they hear what the dispatcher makes of it.
     if (frames.some(isRefusal)) tabs.publish(frames.filter(isRefusal))

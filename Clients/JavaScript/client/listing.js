@@ -66,7 +66,7 @@ export class Listing {
 
   /**
    * A direct conversation leaves the list with its last message during a block. Of one that the user has left, nodes
-   * tell only the settings, and those of version 1.0 refuse even that.
+   * tell only the settings.
    * @param {string} id
    */
   async #loadUnlisted(id) {
@@ -143,8 +143,6 @@ export class Listing {
     for (let pages = 0; next && pages < MAX_PAGES; pages++) {
       /** @type {Page} */
       const more = await this.#get({ cursor: next, pinned: 'true' })
-      // Nodes before version 1.2 list all of them.
-      if (more.conversations.some(({ pinned }) => !pinned)) break
       page.conversations.push(...more.conversations)
       page.incomplete ??= more.incomplete
       next = more.next_cursor
@@ -171,8 +169,5 @@ export class Listing {
   }
 }
 
-/**
- * Nodes before version 1.2 ignore `since`, and give no state.
- * @param {Page} first @param {string} [since]
- */
-const hasOnlyChanges = (first, since) => Boolean(since && first.state && !first.reset)
+/** @param {Page} first @param {string} [since] */
+const hasOnlyChanges = (first, since) => Boolean(since && !first.reset)

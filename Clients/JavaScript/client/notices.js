@@ -9,7 +9,6 @@ const MAX_WAITING = 2_048
  */
 export class Notices {
   #core
-  #isOffered = false
   /** @type {Map<string, 'message' | 'notice'>} which of the two has come, by conversation and seq */
   #waiting = new Map()
 
@@ -22,17 +21,14 @@ export class Notices {
   forget() { this.#waiting.clear() }
 
   /** @param {import('./wire').Frame} frame of the session */
-  hear({ op, features = [], conversation_id: id, seq }) {
-    if (op === 'welcome') this.#isOffered = features.includes('notices')
+  hear({ op, conversation_id: id, seq }) {
     if (op === 'restored') this.forget()
     if (op === 'notice') this.#pair('notice', id, seq)
   }
 
   /** @param {import('./wire').MessageRecord} record a message that is complete, and new to this device */
   arrived(record) {
-    if (!this.isWanted) return
-    if (this.#isOffered) this.#pair('message', record.conversation_id, record.seq)
-    else if (this.#passesFallback(record)) this.#emit(record)
+    if (this.isWanted) this.#pair('message', record.conversation_id, record.seq)
   }
 
   /** @param {'message' | 'notice'} part @param {string} id @param {number} seq */
@@ -46,17 +42,6 @@ export class Notices {
     this.#waiting.delete(key)
     const record = this.#core.state.copyOf(id, seq)
     if (record) this.#emit(record)
-  }
-
-  /**
-   * Decides in place of a node that sends no notices. Only nodes know which threads the user follows.
-   * @param {import('./wire').MessageRecord} record
-   */
-  #passesFallback(record) {
-    const { state, views } = this.#core
-    const { mine, silent, sender, mentionsMe, conversationId } = views.message(record)
-    if (mine || silent || state.isQuiet || state.blocked.has(sender.id)) return false
-    return mentionsMe || (isInMain(record) && !views.conversation(conversationId)?.muted)
   }
 
   /** @param {import('./wire').MessageRecord} record which may have been read or deleted since a node judged it */

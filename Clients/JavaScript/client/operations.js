@@ -1,4 +1,4 @@
-import { RoostError, UNSUPPORTED } from './errors.js'
+import { RoostError } from './errors.js'
 import { newId } from './ids.js'
 import { asMessage } from './own-changes.js'
 import { sendable } from './sendable.js'
@@ -83,7 +83,7 @@ export class Operations {
     const { pending } = this.#core.state
     // Taking messages back is how the user makes room.
     const limit = given.op === 'delete' && given.target_id ? 2 * MAX_PENDING : MAX_PENDING
-    const { operation, error = pending.size >= limit ? FULL : this.#unsupported(given) } = sendable(given)
+    const { operation, error = pending.size >= limit ? FULL : null } = sendable(given)
     const isNew = !pending.has(operation.id) || Boolean(pending.get(operation.id)?.error)
     return new Promise((resolve, reject) => {
       this.#waiting.set(operation.id, { resolve, reject })
@@ -91,15 +91,6 @@ export class Operations {
       if (error) this.#core.learn([{ op: 'answered', operation, error }])
       else this.#core.tabs.ask('perform', operation, isNew)
     })
-  }
-
-  /**
-   * Nodes before version 1.2, which count no threads, would take a reply or a poll for a plain message.
-   * @param {Operation} operation
-   */
-  #unsupported({ conversation_id: id, thread, poll }) {
-    const { unread, thread_unread } = this.#core.state.conversations.get(id) ?? {}
-    return (thread || poll) && unread !== undefined && thread_unread === undefined ? UNSUPPORTED : null
   }
 
   /** The user has signed out: no answer will come. */

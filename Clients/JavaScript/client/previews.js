@@ -40,7 +40,6 @@ const toldOff = new WeakMap()
 export async function previewLink({ http }, url, { signal } = {}) {
   if (performance.now() - (toldOff.get(http) ?? -Infinity) < OFF_FOR) return null
   return http.post('/previews', { url }, { signal }).then(previewOf, error => {
-    // Nodes before version 1.2 answer with 404 too.
     if (error.status === 404) toldOff.set(http, performance.now())
     return [404, 422].includes(error.status) ? null : Promise.reject(error)
   })

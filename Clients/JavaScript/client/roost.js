@@ -6,7 +6,7 @@ import { Conversations } from './conversations.js'
 import { Core } from './core.js'
 import { fieldsOf, forward } from './drafts.js'
 import { environment, onDemand } from './environment.js'
-import { deletedGroup, PAUSED, RoostError, unsupported } from './errors.js'
+import { deletedGroup, nodeTooOld, PAUSED, RoostError } from './errors.js'
 import { indexedDBStore } from './indexeddb-store.js'
 import { newId } from './ids.js'
 import { describeInvite, directory, invitePath, previewGroup, qrCode, reportRefusedInvite } from './invites.js'
@@ -45,6 +45,7 @@ export class Roost extends Live {
   /** @type {Promise<unknown> | null} in a program, this settles once the code after `connect` has begun to run */
   #starting = null
   #pauseError = new RoostError(PAUSED, 'the user must sign on again', { status: 403, retryable: true })
+  #oldNodeError = nodeTooOld()
 
   /** @param {import('../client').RoostOptions} [options] */
   constructor(options = {}, world = environment()) {
@@ -93,9 +94,12 @@ export class Roost extends Live {
     const { call } = this.#calling
     const limited = isLimited && this.#status === 'online'
     const status = this.#status
-    const error = http.isPaused && ['offline', 'connecting'].includes(status) ? this.#pauseError : null
+    const isPaused = http.isPaused && ['offline', 'connecting'].includes(status)
+    const error = this.#hasMetOldNode ? this.#oldNodeError : isPaused ? this.#pauseError : null
     return { status, error, limited, me: views.me(), retryAt: this.#retryAt, pending, failed, storageError, call }
   }
+
+  get #hasMetOldNode() { return this.#status === 'idle' && this.#core.isNodeTooOld }
 
   get status() { return this.getSnapshot().status }
   get error() { return this.getSnapshot().error }
@@ -171,12 +175,13 @@ export class Roost extends Live {
   async #connect() {
     this.#dropTokenIfStopped()
     await this.#core.open()
-    if (['signedOut', 'replaced'].includes(this.#status)) this.#statusChanged('connecting', null)
+    if (['signedOut', 'replaced'].includes(this.#status) || this.#hasMetOldNode) this.#statusChanged('connecting', null)
     await new Promise((resolve, reject) => {
       const look = () => {
         if (this.#conversations.loaded) resolve(null)
         else if (this.#status === 'signedOut') reject(new RoostError('unauthorized', 'nobody is signed in'))
         else if (this.#status === 'replaced') reject(new RoostError('replaced', 'this device is connected elsewhere'))
+        else if (this.#hasMetOldNode) reject(this.#oldNodeError)
         else if (!this.#core.isWanted) reject(new RoostError('closed', 'the client was closed'))
         else return
         ends.forEach(end => end())
@@ -223,7 +228,7 @@ export class Roost extends Live {
 
   async threads({ unread = false } = {}) {
     const { openThreads } = await onDemand.threadList()
-    return openThreads(this.#core, unread, this.#threadLists, { Live, Memo, unsupported })
+    return openThreads(this.#core, unread, this.#threadLists, { Live, Memo })
   }
 
   /** @param {string} id */
@@ -422,6 +427,8 @@ export class Roost extends Live {
     this.#status = status
     this.#retryAt = retryAt
     this.changed()
+    // With stored chats, `connect` has resolved already and cannot report the error.
+    if (isOther && this.#hasMetOldNode && this.#conversations.loaded) console.error('Roost:', this.#oldNodeError.message)
     if (isOther) this.emit('status', status)
     if ((isOther || reason) && status === 'signedOut') this.emit('signedOut', reason)
   }

@@ -29,7 +29,7 @@ export class Scheduling {
   /** @returns {Promise<import('../client').ScheduledMessages>} */
   async list() {
     /** @type {{ scheduled: import('./wire').ScheduledRecord[], incomplete?: true }} */
-    const { scheduled, incomplete } = await this.#request('GET', '/scheduled')
+    const { scheduled, incomplete } = await this.#core.http.get('/scheduled')
     return Object.assign(scheduled.map(record => this.#view(record)), incomplete && { incomplete })
   }
 
@@ -37,7 +37,7 @@ export class Scheduling {
   async create(conversationId, draft) {
     const [id, at] = [draft.id ?? this.#parts.newId(), this.#seconds(draft.at)]
     const message = await this.#fields(conversationId, draft)
-    return this.#view(await this.#request('PUT', pathOf({ conversationId, id }), { at, message }).catch(error => {
+    return this.#view(await this.#core.http.put(pathOf({ conversationId, id }), { at, message }).catch(error => {
       // A new id can have been sent only by an earlier attempt of this same request.
       if (draft.id || error.code !== 'already_sent') throw error
       return { id, conversation_id: conversationId, at, state: 'waiting', message }
@@ -52,11 +52,11 @@ export class Scheduling {
     const changed = Object.entries(change).flatMap(([name, value]) => (value === undefined ? [] : FIELDS[name] ?? name))
     const message = { ...item.fields, ...Object.fromEntries(changed.map(name => [name, fresh[name]])) }
     if (message.content !== item.content) message.preview = this.#parts.keptPreview(message, message.content)
-    return this.#view(await this.#request('PUT', pathOf(item), { at, message }))
+    return this.#view(await this.#core.http.put(pathOf(item), { at, message }))
   }
 
   /** @param {Pick<ScheduledMessage, 'conversationId' | 'id'>} item */
-  async delete(item) { await this.#request('DELETE', pathOf(item)) }
+  async delete(item) { await this.#core.http.delete(pathOf(item)) }
 
   /** @param {Date | number | undefined} time */
   #seconds(time) {
@@ -78,14 +78,6 @@ export class Scheduling {
       attachments.push(isUploaded ? { ...described, file_id } : await this.#core.files.upload(file, original))
     }
     return { ...fields, attachments: attachments.length ? attachments : undefined }
-  }
-
-  /** @param {string} method @param {string} path @param {object} [body] */
-  #request(method, path, body) {
-    return this.#core.http.call(method, path, body).catch(error => {
-      if (error.code !== 'not_found') throw error
-      throw new this.#parts.RoostError('unsupported', 'scheduled messages need Roost 1.4: upgrade the nodes')
-    })
   }
 
   /** @param {import('./wire').ScheduledRecord} record @returns {ScheduledMessage} */

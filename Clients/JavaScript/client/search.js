@@ -33,7 +33,7 @@ export async function searchPage(core, text, { conversationId, limit = 20, curso
 export async function selected({ catalog, handedOut, state, views }, id, which, { cursor, limit = 50 } = {}) {
   const size = Math.min(limit, 100)
   const page = await catalog.messages(id, { [which]: 'true', before: cursor ?? null, size })
-  // A change may have overtaken the answer, and a node of version 1.0 answers with all messages.
+  // A change may have overtaken the answer.
   const messages = state.upToDate(page).filter(each => views.isThere(each)).map(each => handedOut.add(each))
     .filter(({ pinned, attachments }) => (which === 'pinned' ? pinned : attachments.length > 0))
   return { messages, cursor: page[size - 1]?.seq ?? null }
@@ -84,7 +84,7 @@ export async function mentioning({ catalog, handedOut, state, views }, id, threa
   const place = { [after === undefined ? 'before' : 'after']: cursor ?? after ?? null }
   const line = { thread: thread ?? null, main: state.hasThreads && !thread ? 'true' : null }
   const page = await catalog.messages(id, { mentions: 'true', ...place, ...line, size })
-  // A change may have overtaken the answer, and nodes before version 1.2 answer with all messages.
+  // A change may have overtaken the answer.
   const messages = state.upToDate(page).filter(each => views.isThere(each)).map(each => handedOut.add(each))
   return { messages: messages.filter(each => each.mentionsMe && !each.mine), cursor: page[size - 1]?.seq ?? null }
 }
@@ -97,9 +97,7 @@ export async function mentioning({ catalog, handedOut, state, views }, id, threa
 export async function pinChanges({ http, people }, id, { cursor, limit = 50 } = {}) {
   const size = Math.min(limit, 100)
   /** @type {Record<string, any>[]} */
-  const page = await http.get(`/conversations/${id}/messages`, { pin_changes: 'true', before: cursor, size })
-  // Nodes before version 1.2 answer with messages.
-  const records = page.filter(({ kind }) => kind === 'pin')
+  const records = await http.get(`/conversations/${id}/messages`, { pin_changes: 'true', before: cursor, size })
   const strangers = [...new Set(records.map(record => record.sender_id))].filter(id => !people.get(id).username)
   if (strangers.length > 0) for (const told of await people.lookUp(strangers)) people.learn(told)
   const changes = records.map(record => ({

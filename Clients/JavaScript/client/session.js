@@ -52,6 +52,8 @@ export class Session {
     this.cluster = /** @type {string | undefined} */ (undefined)
     /** It is replaced whenever the known seqs are forgotten. */
     this.newestSeen = new NewestSeen()
+    /** The session has stopped because its node is older than version 1.5. */
+    this.isNodeTooOld = false
   }
 
   /** When to send `wake`. */
@@ -108,6 +110,7 @@ export class Session {
 
   /** @param {boolean} fresh the last token was refused */
   #authorize(fresh) {
+    this.isNodeTooOld = false
     if (this.#isSuspended) return this.#waitForResume()
     this.#phase = 'authorizing'
     this.#until = Infinity
@@ -201,6 +204,17 @@ export class Session {
     if (this.#phase === 'dialing') this.#liveness.dialAbandoned(now)
     this.#actions.push({ do: 'hangUp' })
     this.#closed(undefined, now)
+  }
+
+  /**
+   * Stops until the next `start`. No other node is tried, because one of version 1.5 cannot be in the same cluster.
+   * @param {number} now
+   */
+  #leaveOldNode(now) {
+    this.isNodeTooOld = true
+    this.#actions.push({ do: 'hangUp' })
+    this.#disconnected(now)
+    this.#end('idle')
   }
 
   /**
@@ -305,6 +319,8 @@ export class Session {
 
   /** @param {Frame} welcome @param {number} now */
   #welcomed(welcome, now) {
+    // Nodes of version 1.5 and later always name this feature.
+    if (!welcome.features?.includes('notices')) return this.#leaveOldNode(now)
     this.#phase = 'online'
     this.#since = now
     this.#liveness.heartbeat = Math.max(1, welcome.heartbeat ?? 30) * 1_000

@@ -1,4 +1,4 @@
-import { notifyUnsupported, RoostError } from './errors.js'
+import { RoostError } from './errors.js'
 import { milliseconds } from './message-view.js'
 import { statusRecord } from './people.js'
 
@@ -80,7 +80,4 @@ export async function updateProfile(core, { original, ...profile }) {
 async function changeMe(core, change) {
   const answer = await core.http.put('/me', change)
   core.learn([{ op: 'me', user: await core.account.keepUser(answer) }])
-  if (change.notify && !answer.notify) throw notifyUnsupported()
-  const isIgnored = !('quiet' in answer) && (change.status || change.quiet_until || change.quiet_hours)
-  if (isIgnored) throw new RoostError('unsupported', 'a status and quiet hours need Roost 1.3: upgrade the nodes')
 }

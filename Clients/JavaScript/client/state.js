@@ -36,8 +36,6 @@ export class State {
   since = undefined
   /** Some conversations have come from the store or in an answer, and not only as news. */
   hasList = false
-  /** The cluster offers `state`, so that all its messages have a revision. */
-  hasRevisions = false
   /** What to add to the device's clock to get the cluster's, in milliseconds. */
   clockOffset = 0
   /** The application wants the conversations' events among their messages. */
@@ -119,7 +117,6 @@ export class State {
       case 'loaded': return this.#take(id, this.upToDate(frame.messages))
       case 'expired': return this.#expire(id)
       case 'typing': this.typing.set(id, frame.user_ids); return id
-      case 'welcome': this.hasRevisions = offersState(frame); return
       case 'clock': this.clockOffset = frame.offset; return
       case 'listed': this.cursor = frame.cursor; return
       case 'blocked': this.blocked = new Set(frame.user_ids); return
@@ -269,7 +266,7 @@ export class State {
     if (!this.recent.of(id).some(copy => hasOverridden(copy, change))) this.#announce(change)
     /** @param {MessageRecord} held */
     const show = held => (held.seq === seq ? this.withAccepted(held, frame) : held)
-    if (this.hasRevisions) this.recent.update(id, seq, show)
+    this.recent.update(id, seq, show)
     this.timelines.get(id)?.update(seq, show)
     return this.#update(id, known => {
       // No frame tells a device of its own change, and its next message has to show that it has everything.
@@ -284,7 +281,7 @@ export class State {
    */
   withAccepted(held, { operation, answer }) {
     const changed = withOwnChange(held, operation, answer)
-    if (changed === held || !this.hasRevisions) return changed
+    if (changed === held) return changed
     return { ...changed, accepted_seq: Math.max(answer.seq, held.accepted_seq ?? 0) }
   }
 
@@ -355,6 +352,3 @@ export class State {
     return id
   }
 }
-
-/** @param {Frame} welcome @returns {boolean} */
-export const offersState = ({ features = [] }) => features.includes('state')

@@ -11,7 +11,6 @@ import { mayChangeThreads, repeater } from './repeater.js'
  * @typedef {object} Parts
  * @property {typeof import('./live.js').Live} Live
  * @property {typeof import('./memo.js').Memo} Memo
- * @property {() => Error} unsupported
  */
 
 const PAGE = 20
@@ -25,7 +24,7 @@ const MAX_RELOADED = 500
  * @param {Set<{ changed(): void }>} lists the open lists, which the client tells of each change @param {Parts} parts
  * @returns {Promise<import('../client').Threads>}
  */
-export async function openThreads(core, onlyUnread, lists, { Live, Memo, unsupported }) {
+export async function openThreads(core, onlyUnread, lists, { Live, Memo }) {
   const { catalog, expiry, http, state, views } = core
 
   /** @extends {Live<import('../client').ThreadsState>} */
@@ -47,7 +46,7 @@ export async function openThreads(core, onlyUnread, lists, { Live, Memo, unsuppo
       lists.add(this)
       await this.#load(false).catch(error => {
         this.close()
-        throw error.code === 'not_found' ? unsupported() : error
+        throw error
       })
     }
 

@@ -14,7 +14,6 @@ import { mayChangeThreads, repeater } from './repeater.js'
  * @property {typeof import('./thread-marks.js').markThread} markThread
  * @property {typeof import('./thread-marks.js').forgetMarks} forgetMarks
  * @property {typeof import('./sorted.js').between} between
- * @property {() => Error} unsupported
  */
 
 /**
@@ -32,7 +31,7 @@ export async function openThread(core, chat, seq, history, open, parts) {
   const told = open.has(known) ? undefined : await ask(core, id, seq).catch(error => {
     // A former member may still read the replies.
     if (error.retryable || error.code === 'not_member') return undefined
-    throw error.code === 'not_found' ? parts.unsupported() : error
+    throw error
   })
   chat.checkOpen()
   const root = told?.root.seq ?? known

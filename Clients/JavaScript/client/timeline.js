@@ -43,8 +43,8 @@ export class Timeline {
   /** It has to be loaded again, because changes were withheld. */
   isStale = false
   #readForMissing
-  /** The last result of `missing` had these arguments, and these messages were the reason for it. */
-  #lastMissing = { now: 0, hasRevisions: false, seqs: /** @type {number[]} */ ([]) }
+  /** The last result of `missing` was for this time, and these messages were the reason for it. */
+  #lastMissing = { now: 0, seqs: /** @type {number[]} */ ([]) }
   #readForExpiry
   #expiresAt = Infinity
 
@@ -94,17 +94,17 @@ export class Timeline {
   /**
    * What has to be asked for: messages that are answered here and not known yet, those that were erased too early,
    * and those that were stored before they had a revision.
-   * @param {number} now @param {boolean} [hasRevisions] nodes give them
+   * @param {number} now
    */
-  missing(now, hasRevisions = false) {
+  missing(now) {
     const [touched, last] = [this.#readForMissing(), this.#lastMissing]
-    const suspects = touched && now >= last.now && hasRevisions === last.hasRevisions
+    const suspects = touched && now >= last.now
       ? [...new Set([...last.seqs, ...touched])].flatMap(seq => this.#ownCopiesOf(seq)) : this.#own
     const outdated = suspects.filter(message =>
-      wasErasedEarly(message, now) || (hasRevisions && message.revision === undefined && !isEvent(message)))
+      wasErasedEarly(message, now) || (message.revision === undefined && !isEvent(message)))
     const replies = suspects.filter(({ seq, reply_to: target }) =>
       target && !this.quoted.has(target) && !this.find(target) && this.find(seq))
-    this.#lastMissing = { now, hasRevisions, seqs: [...outdated, ...replies].map(({ seq }) => seq) }
+    this.#lastMissing = { now, seqs: [...outdated, ...replies].map(({ seq }) => seq) }
     return [...outdated.map(({ seq }) => seq), ...new Set(replies.flatMap(({ reply_to: target }) => target ?? []))]
   }
 

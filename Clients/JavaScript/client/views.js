@@ -53,8 +53,7 @@ export class Views {
     const { user, isQuiet: quiet } = this.state
     if (!user) return null
     const known = this.people.get(user.user_id)
-    // Nodes before version 1.5 tell only the newest link.
-    const links = user.reset_links ?? (user.reset_link ? [user.reset_link] : [])
+    const links = user.reset_links ?? []
     return this.#me.get(user, [known, quiet], () => ({
       ...known, meta: user.meta ?? null, role: user.role ?? 'user', maxFileBytes: user.max_file_bytes ?? null, quiet,
       groupCallUrl: user.group_call_url ?? null, hasPassword: user.has_password ?? true, totp: user.totp ?? false,

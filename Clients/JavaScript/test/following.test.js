@@ -21,7 +21,7 @@ class World {
 
   constructor(seed) {
     this.random = seeded(seed)
-    Object.assign(this.state, { hasThreads: seed % 2 === 0, hasEvents: true, hasRevisions: true })
+    Object.assign(this.state, { hasThreads: seed % 2 === 0, hasEvents: true })
     this.tell({ op: 'me', user: { user_id: 'ann' } })
     for (const id of CHATS) this.describe(id, USERS)
     this.timeline = this.state.timeline('a')
@@ -118,7 +118,7 @@ test('what is followed change by change equals what is made anew', () => {
       world.list.changed('unknown')
       same(world.list.getSnapshot(), new Conversations(fresh).getSnapshot())
       const copy = Object.assign(new Timeline(), { messages: timeline.messages, quoted: timeline.quoted })
-      const missingIn = each => [...new Set(each.missing(state.now, true))].sort()
+      const missingIn = each => [...new Set(each.missing(state.now))].sort()
       assert.deepEqual(missingIn(copy).filter(seq => !missingIn(timeline).includes(seq)), [], where)
       assert.ok(timeline.expiresAt <= copy.expiresAt, where)
     }

@@ -177,15 +177,6 @@ suite('groups of a real cluster', { skip }, () => {
     assert.equal(paged.hasOlder, false)
   })
 
-  test('show their messages while the cluster gives no events', async () => {
-    const { bob, hers, id } = await group({ events: true })
-    await hers.rename('Milk')
-    await hers.send('one')
-    bob.answer = (url, response) => (url.includes('events=true') ? Response.json({}, { status: 503 }) : response)
-    await bob.dropMessages('one')
-    await shows(await bob.roost.open(id), 'one')
-  })
-
   test('give a newcomer the past, and take it back: from open chats and from stores', async () => {
     const { hers, id } = await group()
     const eve = await device('eve')

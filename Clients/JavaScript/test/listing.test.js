@@ -77,8 +77,7 @@ suite('a device that returns', () => {
   for (const [name, state, pages] of [
     ['a reset', 's2', whole => [{ ...whole, state: 's2', reset: true }]],
     ['a refusal of its state', 's2', whole => [{ status: 400 }, { ...whole, state: 's2' }]],
-    ['a node before version 1.2', undefined, whole => [whole]],
-    ['such a node for the second page', undefined, whole => [{ state: 's2', next_cursor: '~1' }, { status: 400 }, whole]],
+    ['a refusal of the second page', 's3', whole => [{ state: 's2', next_cursor: '~1' }, { status: 400 }, { ...whole, state: 's3' }]],
   ]) {
     test(`takes the whole list after ${name}`, async context => {
       const device = await scene(context)

@@ -10,8 +10,8 @@ import { FakeCluster } from './support/fake-cluster.js'
 import { Locks } from './support/locks.js'
 
 /** Two tabs of Ann's with the notices that they have had, and Bob's chat with her. */
-async function scene(context, offersNotices) {
-  const cluster = Object.assign(new FakeCluster(), { offersNotices })
+async function scene(context) {
+  const cluster = new FakeCluster()
   const [ann, bob] = [cluster.user('ann'), cluster.user('bob')]
   const id = cluster.conversation('group', [ann.id, bob.id])
   const [world, store] = [cluster.world({ locks: new Locks() }), { name: 'notices', ...memoryStore() }]
@@ -31,7 +31,7 @@ async function scene(context, offersNotices) {
 
 suite('a notice', () => {
   test('comes once in a browser, even if another tab gets the message again', async context => {
-    const { cluster, tabs: [first, second], chat, session, notice, upTo } = await scene(context, true)
+    const { cluster, tabs: [first, second], chat, session, notice, upTo } = await scene(context)
     await chat.send('ordinary')
     const urgent = await chat.send('urgent')
     notice(urgent)
@@ -47,25 +47,13 @@ suite('a notice', () => {
   })
 
   test('has the latest text, and skips what is read or deleted by then', async context => {
-    const { tabs: [tab], chat, notice, upTo } = await scene(context, true)
+    const { tabs: [tab], chat, notice, upTo } = await scene(context)
     const sent = await Promise.all(['read', 'deleted', 'typo'].map(text => chat.send(text)))
     await Promise.all([chat.delete(sent[1]), chat.edit(sent[2], 'fixed')])
     const hers = await until(await tab.open(chat.id), ({ messages }) => messages[2]?.text === 'fixed')
     hers.markRead(sent[0])
     sent.forEach(notice)
     assert.deepEqual(await upTo('fixed'), ['fixed'])
-  })
-
-  test('is decided here while the nodes are too old, and newer requests fail', async context => {
-    const { tabs: [tab], chat, upTo } = await scene(context, false)
-    await (await tab.open(chat.id)).send('own')
-    await chat.send({ text: 'silent', silent: true })
-    await chat.send('plain')
-    assert.deepEqual(await upTo('plain'), ['plain'])
-    await assert.rejects(tab.updateProfile({ notify: 'mentions' }), { code: 'unsupported' })
-    await assert.rejects(tab.conversations().setNotify(chat.id, 'mentions'), { code: 'unsupported' })
-    await assert.rejects(tab.scheduled(), { code: 'unsupported' })
-    assert.deepEqual([tab.me.notify, tab.conversations().get(chat.id).notify], ['all', null])
   })
 })
 

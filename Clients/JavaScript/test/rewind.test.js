@@ -8,7 +8,7 @@ import { Session } from '../client/session.js'
 import { timing } from '../client/timing.js'
 import { until } from './support/clients.js'
 import { eventually } from './support/devices.js'
-import { FakeCluster } from './support/fake-cluster.js'
+import { FakeCluster, FEATURES } from './support/fake-cluster.js'
 
 const copy = seq => ({ conversation_id: 'tea', seq, sent_at: 1767607200 + seq })
 const texts = ({ messages }) => messages.map(({ text }) => text)
@@ -69,7 +69,7 @@ suite('the newest message that a device has seen', () => {
     const fetched = { type: 'loaded', frame: { op: 'loaded', messages: [copy(1)] } }
     for (const event of [{ type: 'start' }, { type: 'authorized' }, fetched]) session.receive(event, 0)
     assert.equal(session.newestSeen.mark, undefined)
-    for (const event of [{ type: 'received', frame: { op: 'welcome' } }, fetched]) session.receive(event, 0)
+    for (const event of [{ type: 'received', frame: { op: 'welcome', features: FEATURES } }, fetched]) session.receive(event, 0)
     assert.equal(session.newestSeen.mark[1], 1)
   })
 

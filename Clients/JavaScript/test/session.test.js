@@ -3,10 +3,11 @@ import { suite, test } from 'node:test'
 import { Nodes } from '../client/nodes.js'
 import { Session } from '../client/session.js'
 import { timing } from '../client/timing.js'
+import { FEATURES } from './support/fake-cluster.js'
 import { seeded } from './support/seeded.js'
 import { vectors } from './support/vectors.js'
 
-const WELCOME = { op: 'welcome', heartbeat: 30, window: 256 }
+const WELCOME = { op: 'welcome', heartbeat: 30, window: 256, features: FEATURES }
 
 /** A session with its clock: does what happens, and tells what came of it in the words of the vectors. */
 class Harness {
@@ -21,6 +22,7 @@ class Harness {
   happens({ start, receive, closed, token, perform, stored, wait, spare }) {
     if (spare) return this.feed({ type: spare === 'failed' ? 'spareFailed' : 'spareWelcomed', frame: WELCOME })
     if (start) return this.feed({ type: 'start' })
+    if (receive?.op === 'welcome') return this.feed({ type: 'received', frame: { features: FEATURES, ...receive } })
     if (receive) return this.feed({ type: 'received', frame: receive })
     if (closed !== undefined) return this.feed({ type: 'closed', code: closed ?? undefined })
     if (token !== undefined) return this.feed(this.isRenewing ? { type: 'renewed', token: token === 'first' ? null : token } : { type: token ? 'authorized' : 'signedOut' })
@@ -117,4 +119,14 @@ test('the first dial goes to the node that has answered a request, and a later o
   session.nodes.prefer(answered)
   session.receive({ type: 'wake' }, 1_000)
   assert.equal(dialled(1_000), next)
+})
+
+test('2.13 a node before version 1.5 is left, also as a spare, and none is dialled again', () => {
+  for (const type of ['received', 'spareWelcomed']) {
+    const harness = new Harness()
+    harness.feed({ type: 'start' })
+    if (type === 'spareWelcomed') assert.deepEqual(harness.wait(3_000), [{ dialSpare: true }])
+    assert.deepEqual(harness.feed({ type, frame: { op: 'welcome' } }).at(-1), { hangUp: true })
+    assert.deepEqual([harness.feed({ type: 'hurry' }), harness.session.wakeAt], [[], Infinity])
+  }
 })

@@ -149,10 +149,10 @@ test('an update is acknowledged only once it is itself stored', () => {
 })
 
 suite('a timeline', () => {
-  test('asks again for messages that were stored without a revision, once nodes give one', () => {
+  test('asks again for messages that were stored without a revision', () => {
     const timeline = new Timeline()
     timeline.prepend([message(1), { ...message(2), revision: 0 }, { ...message(3), revision: 3 }], false)
-    assert.deepEqual([timeline.missing(0, false), timeline.missing(0, true)], [[], [1]])
+    assert.deepEqual(timeline.missing(0), [1])
   })
 
   test('keeps a message that lies between a late page and one\'s own', () => {

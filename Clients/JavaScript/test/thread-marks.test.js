@@ -90,22 +90,7 @@ suite('vectors: thread marks', () => {
   }
 })
 
-suite('a node that is older than threads', () => {
-  test('opens no thread, and lists none', async context => {
-    const { chat, roost } = await Scene.begin(context)
-    await assert.rejects(chat.thread(1), { code: 'unsupported' })
-    await assert.rejects(roost.threads(), { code: 'unsupported' })
-  })
-
-  test('is not sent a reply or a poll, which it would take for a plain message', async context => {
-    const { chat, cluster } = await Scene.begin(context)
-    await assert.rejects(chat.send({ text: 'Yes', thread: 1 }), { code: 'unsupported' })
-    await assert.rejects(chat.send({ text: 'Where?', poll: { options: ['Lake', 'Hills'] } }), { code: 'unsupported' })
-    assert.equal(cluster.conversations.get('c').log.length, 6)
-  })
-
-  test('gives no previews', async context => {
-    const { roost } = await Scene.begin(context)
-    assert.equal(await roost.previewLink('https://example.org/'), null)
-  })
+test('a node without previews gives none', async context => {
+  const { roost } = await Scene.begin(context)
+  assert.equal(await roost.previewLink('https://example.org/'), null)
 })

@@ -3,7 +3,6 @@
 from typing import Literal, TypedDict, Unpack
 
 from .api import Api, segment
-from .errors import RoostError
 from .frames import Frame, Json
 from .records import Device, Me, NotifyLevel, QuietHours, Settings, UserStatus
 from .second_factor import Enrollment
@@ -40,12 +39,7 @@ class Account:
         return Me.of(await self._api.get("/me"))
 
     async def update(self, **profile: Unpack[Profile]) -> Me:
-        answer = await self._api.call("PUT", "/me", {**profile})
-        if "quiet" not in answer and any(profile.get(name) for name in ("status", "quiet_until", "quiet_hours")):
-            raise RoostError("unsupported", "a status and quiet hours need nodes of version 1.3: upgrade the cluster")
-        if "notify" in profile and "notify" not in answer:
-            raise RoostError("unsupported", "notify needs nodes of version 1.4: upgrade the cluster")
-        return Me.of(answer)
+        return Me.of(await self._api.call("PUT", "/me", {**profile}))
 
     async def settings(self) -> Settings:
         return Settings.of(await self._api.get("/settings"))

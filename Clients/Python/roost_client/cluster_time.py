@@ -23,7 +23,7 @@ class Clock:
         if frame["op"] == "welcome" and "time" in frame:
             self._offset = frame["time"] - now
         elif "sent_at" in frame:
-            # It is that late at least. This is all there is to know of a node that tells no time.
+            # It is that late at least.
             self._offset = max(self._offset, frame["sent_at"] - now)
 
     def at(self, now: float) -> float:
@@ -32,7 +32,7 @@ class Clock:
 
 
 class Bookmark:
-    """Where a device continues if the cluster has forgotten it. Store `since` and `newest` when they change."""
+    """Where a device continues if the cluster has forgotten it. Store `since` when it changes."""
 
     def __init__(self, wanted: Start, *, is_known: bool, since: float | None, newest: float | None) -> None:
         self._wanted = wanted
@@ -40,8 +40,8 @@ class Bookmark:
         """The device has had a session."""
         self.since = since
         """Everything that was sent before is handled."""
-        self.newest = newest
-        """The latest `sent_at` that was handled or accepted, for as long as there is no `since`."""
+        self._newest = newest
+        """The latest `sent_at` in a store that has no `since`, because it was used with nodes of version 1.0."""
         self._welcomed_at = -math.inf
         self._is_caught_up = False
         self._arrived_to = -math.inf
@@ -53,7 +53,7 @@ class Bookmark:
             return str(self.since)
         if self._wanted == "all" or not self._is_known:
             return self._wanted
-        return str(max(0, (self.newest or 0) - LATE))
+        return str(max(0, (self._newest or 0) - LATE))
 
     def received(self, frame: Frame) -> None:
         match frame["op"]:
@@ -68,12 +68,6 @@ class Bookmark:
                 self._arrived_to = max(self._arrived_to, self._welcomed_at)
             case "message" | "changed" if self._is_caught_up:
                 self._arrived_to = max(self._arrived_to, frame["sent_at"])
-            case "accepted":
-                self.saw(frame["sent_at"])
-
-    def saw(self, sent_at: float) -> None:
-        if self.since is None:
-            self.newest = max(sent_at, self.newest or 0)
 
     def advance(self, oldest_unhandled: float) -> None:
         """Call it after `caught_up`, and whenever something was handled."""

@@ -36,7 +36,7 @@ class Changes(TypedDict, total=False):
 
 
 class Setup(TypedDict, total=False):
-    """How a new group begins. It needs nodes of version 1.2."""
+    """How a new group begins."""
 
     description: str
     visibility: Visibility
@@ -65,8 +65,8 @@ class ListChanges:
     """The ids of the conversations that have left the list."""
     reset: bool
     """`conversations` is the whole list, and replaces the one that you have."""
-    state: str | None
-    """Store it with your list, and pass it as `since` next time. Nodes before version 1.2 give none."""
+    state: str
+    """Store it with your list, and pass it as `since` next time."""
 
 
 class Conversations:
@@ -88,9 +88,7 @@ class Conversations:
         """
         flags = {"partial": str(partial).lower(), "pinned": "true" if pinned else None, **self._form}
         async for conversation in self._api.pages("/conversations", "conversations", limit=100, **flags):
-            # Nodes before version 1.2 list all of them.
-            if conversation.get("pinned") or not pinned:
-                yield self._of(conversation)
+            yield self._of(conversation)
 
     async def changes(self, since: str | None = None) -> ListChanges:
         """What has changed since the `state` of an earlier call, or the whole list if the nodes cannot tell that.
@@ -111,15 +109,14 @@ class Conversations:
             query: Frame = {"limit": 100, "partial": "false", "since": since, "cursor": cursor, **self._form}
             pages.append(with_profiles(await self._api.get("/conversations", **query)))
             cursor = pages[-1]["next_cursor"]
-        state: str | None = pages[0].get("state")
         found = {each["id"]: self._of(each) for page in pages for each in page["conversations"]}
         # A conversation that has left the list while it was read may be on an earlier page.
         removed = {id: None for page in pages for id in page.get("removed", [])}
         return ListChanges(
             conversations=[each for id, each in found.items() if id not in removed],
             removed=list(removed),
-            reset=since is None or state is None or pages[0].get("reset", False),
-            state=state,
+            reset=since is None or pages[0].get("reset", False),
+            state=pages[0]["state"],
         )
 
     async def get(self, conversation_id: str) -> Conversation:
@@ -159,8 +156,6 @@ class Conversations:
         It works for a group or channel that the user has left, too. Then the answer has `left`.
         """
         answer = await self._api.call("PUT", f"/conversations/{conversation_id}/me", {**settings})
-        if "notify" in settings and "notify" not in answer:
-            raise RoostError("unsupported", "notify needs nodes of version 1.4: upgrade the cluster")
         # Former members are not told the type.
         conversation = self._of({"type": "group", **answer})
         self._on_cleared(conversation.id, conversation.cleared_to)

@@ -42,8 +42,6 @@ class Copies:
         self._now = now
         self._copies: dict[tuple[str, int], _Copy] = {}
         self._cleared: dict[str, int] = {}
-        self._is_told = False
-        """Whether the cluster offers `state`, and so sends the new copy after each change."""
         self._news = asyncio.Event()
         self._restored_at = -math.inf
         """When this client has learned of a restore. Older messages may be lost, and others have their seqs."""
@@ -55,7 +53,6 @@ class Copies:
     def received(self, frame: Frame) -> None:
         match frame:
             case {"op": "welcome"}:
-                self._is_told = "state" in frame.get("features", [])
                 self._copies.clear()
                 self._restored_at = min(self._restored_at, frame.get("time", math.inf))
             case {"op": "restored"}:
@@ -73,9 +70,7 @@ class Copies:
                 self.clear(id, to)
             case {"op": "conversation", "conversation": {"id": id} as conversation}:
                 self.clear(id, conversation.get("cleared_to", 0))
-                if not self._is_told:
-                    self._forget(id)
-                elif last := conversation.get("last_message"):
+                if last := conversation.get("last_message"):
                     self.add(Message.of(last))
 
     def add(self, message: Message) -> None:
@@ -84,7 +79,7 @@ class Copies:
     def expect(self, conversation: str, seq: int, revision: int) -> None:
         """The event with this `revision` as its `seq` has changed the message, so earlier copies are out of date."""
         if self._copies.get((conversation, seq), _Copy(0)).revision < revision:
-            due_at = time.monotonic() + (UPDATE_WITHIN if self._is_told else 0)
+            due_at = time.monotonic() + UPDATE_WITHIN
             self._keep(conversation, seq, _Copy(revision, due_at=due_at))
 
     def hide(self, conversation: str, seq: int) -> None:

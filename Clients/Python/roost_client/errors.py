@@ -8,6 +8,9 @@ AccountEnd: TypeAlias = Literal["disabled", "deleted", "removed", "revoked"]
 PAUSED = "sign_on_required"
 """The code with which nodes refuse a token that works again once its user has signed on."""
 
+NODE_TOO_OLD = "node_too_old", "this SDK needs Roost 1.5 or later, and the node is older: upgrade the nodes first"
+"""The code and the detail of the error for an old node. See rule 2.13 of docs/internals/sdk-behaviour.md."""
+
 
 def account_end_in(refusal: dict[str, Any]) -> AccountEnd | None:
     """The reason of a node's refusal, if it says that somebody has ended the access. An expired token has none."""

@@ -18,7 +18,7 @@ class Extras(TypedDict, total=False):
     """The `seq` of the message in whose thread this one is a reply."""
     also_in_main: bool
     poll: Poll
-    """The content is its question. Like a reply, it raises `unsupported` at nodes before version 1.2."""
+    """The content is its question."""
     preview: Preview | None
     """From `Roost.preview`."""
     buttons: Buttons

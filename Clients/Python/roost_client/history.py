@@ -3,7 +3,6 @@
 from collections.abc import AsyncIterator, Iterable
 
 from .api import Api
-from .errors import RoostError
 from .events import Change
 from .frames import Frame
 from .records import Message, Reaction, Receipt, Vote
@@ -32,61 +31,40 @@ class History:
         path = f"/conversations/{thread.conversation_id}/messages"
         while page := await self._api.get(path, size=PAGE, before=before, thread=root):
             for message in page:
-                # Nodes before version 1.2 have no replies, and give all messages.
-                if message.get("thread") != root:
-                    return
                 yield Message.of(message)
             before = page[-1]["seq"]
 
     async def pinned(self, conversation_id: str, *, before: int | None = None) -> AsyncIterator[Message]:
         """Like `newest`, only the pinned ones."""
         async for message in self._backwards(conversation_id, before, "pinned"):
-            if message.get("pinned"):
-                yield Message.of(message)
+            yield Message.of(message)
 
     async def with_files(self, conversation_id: str, *, before: int | None = None) -> AsyncIterator[Message]:
         """Like `newest`, only those with attachments."""
         async for message in self._backwards(conversation_id, before, "files"):
-            if message.get("attachments"):
-                yield Message.of(message)
+            yield Message.of(message)
 
     async def mentions(self, conversation_id: str, *, before: int | None = None) -> AsyncIterator[Message]:
         """Like `newest`, only those in which others mention the user or everybody, also in threads."""
-        me = (await self._api.get("/me"))["user_id"]
         async for message in self._backwards(conversation_id, before, "mentions"):
-            # Nodes before version 1.2 give all messages.
-            if message["sender_id"] != me and {me, "all"}.intersection(message.get("mentions", [])):
-                yield Message.of(message)
+            yield Message.of(message)
 
     async def pin_changes(self, conversation_id: str, *, before: int | None = None) -> AsyncIterator[Change]:
-        """Who has last pinned or unpinned each message, newest first. Nodes before version 1.2 give none."""
+        """Who has last pinned or unpinned each message, newest first."""
         async for entry in self._backwards(conversation_id, before, "pin_changes"):
-            if entry.get("kind") != "pin":
-                return
             yield Change.of(entry)
 
     async def timeline(self, conversation_id: str, *, before: int | None = None) -> AsyncIterator[Message | Change]:
-        """Like `newest`, with the changes of the kinds `members` and `conversation` between the messages.
-
-        A cluster gives no changes until its last node is upgraded from 1.0.
-        """
+        """Like `newest`, with the changes of the kinds `members` and `conversation` between the messages."""
         async for entry in self._backwards(conversation_id, before, "events"):
             yield Change.of(entry) if "kind" in entry else Message.of(entry)
 
     async def _backwards(self, conversation_id: str, before: int | None, flag: str = "") -> AsyncIterator[Frame]:
-        """Nodes of version 1.0 ignore the `flag`, and give all messages."""
-        while page := await self._page(f"/conversations/{conversation_id}/messages", before, flag):
+        path = f"/conversations/{conversation_id}/messages"
+        while page := await self._api.get(path, size=PAGE, before=before, **({flag: "true"} if flag else {})):
             for entry in page:
                 yield entry
             before = page[-1]["seq"]
-
-    async def _page(self, path: str, before: int | None, flag: str) -> list[Frame]:
-        try:
-            return list(await self._api.get(path, size=PAGE, before=before, **({flag: "true"} if flag else {})))
-        except RoostError as error:
-            if flag != "events" or error.status != 503:
-                raise
-        return await self._page(path, before, "")
 
     async def after(self, conversation_id: str, seq: int) -> AsyncIterator[Message]:
         """Oldest first."""

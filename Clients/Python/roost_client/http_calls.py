@@ -9,7 +9,7 @@ from typing import Any
 import aiohttp
 
 from .causes import cause_of
-from .errors import PAUSED, RoostError, Unreachable, account_end_in
+from .errors import NODE_TOO_OLD, PAUSED, RoostError, Unreachable, account_end_in
 from .frames import Frame, well_formed
 from .nodes import Nodes
 from .repeating import is_harmless
@@ -156,6 +156,9 @@ async def _refusal(answer: aiohttp.ClientResponse) -> RoostError:
         problem = None
     if not isinstance(problem, dict):
         problem = {}
+    # Nodes send this header since version 1.5, so an unknown route without it is one that an older node lacks.
+    if problem.get("code") == "not_found" and "Cache-Control" not in answer.headers:
+        return RoostError(*NODE_TOO_OLD, status=answer.status)
     retry_after = answer.headers.get("Retry-After", "")
     return RoostError(
         problem.get("code", f"http_{answer.status}"),

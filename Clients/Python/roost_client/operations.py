@@ -40,13 +40,6 @@ class Operations:
         async with self._room:
             return await asyncio.shield(self._add(op, id, conversation, fields))
 
-    def send_unawaited(self, id: str, conversation: str, fields: dict[str, Any]) -> None:
-        """Sends a message whose caller was cancelled. A refusal can only be logged."""
-        try:
-            self._add("send", id, conversation, fields).add_done_callback(_log_refusal)
-        except RoostError as error:
-            log.warning("a cancelled message was not sent: %s", error)
-
     def _add(self, op: str, id: str, conversation: str, fields: dict[str, Any]) -> asyncio.Future[Frame]:
         if self._end:
             raise self._end
@@ -108,6 +101,6 @@ class Operations:
 
 
 def _log_refusal(answer: asyncio.Future[Frame]) -> None:
-    """Nobody may be waiting for an operation of an earlier run, or of a caller that was cancelled."""
+    """Nobody may be waiting for an operation of an earlier run."""
     if (error := answer.exception()) and not isinstance(error, Disconnected):
-        log.warning("something that was sent before the last restart, or cancelled, was refused: %s", error)
+        log.warning("something that was sent before the last restart was refused: %s", error)

@@ -9,7 +9,6 @@ async def preview_of(api: Api, url: str) -> Preview | None:
     try:
         return Preview.of(await api.post("/previews", url=url))
     except RoostError as error:
-        # Nodes before version 1.2 answer with 404 too.
         if error.status not in (404, 422):
             raise
         return None

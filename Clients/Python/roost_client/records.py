@@ -238,7 +238,7 @@ class Message(Record):
     excerpt: list[str] = field(default_factory=list, compare=False)
     """From `history.search`: the passage around the first match, in pieces. Those at odd indexes are the matches."""
     revision: int = field(default=0, compare=False)
-    """Of two copies, the one with the higher revision is right. It is 0 unless a node of 1.3 has given this one."""
+    """Of two copies, the one with the higher revision is right. It is 0 unless a node has given this one."""
 
     @classmethod
     def of(cls, frame: Frame) -> Self:
@@ -364,9 +364,7 @@ class Conversation(Record, Streamable):
     def of(cls, frame: Frame) -> Self:
         last = frame.get("last_message")
         return super().of(
-            # Nodes before version 1.3 give no total.
-            {"total_unread": frame.get("unread", 0) + frame.get("thread_unread", 0)}
-            | frame
+            frame
             | {
                 "members": [Member.of(member) for member in frame.get("members", [])],
                 "last_message": Message.of(last) if last else None,

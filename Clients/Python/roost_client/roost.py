@@ -190,7 +190,9 @@ class Roost:
     @property
     def error(self) -> RoostError | None:
         """Why it is not online, if a node has said so: `sign_on_required` lasts until the user signs on again."""
-        return self._connection.pause if self.status in ("offline", "connecting") else None
+        if self.status in ("offline", "connecting"):
+            return self._connection.pause
+        return self._connection.session.old_node_error
 
     def now(self) -> float:
         """The cluster's time, to compare with `expires_at` and `muted_until`. This machine's until a node has told."""
@@ -382,16 +384,7 @@ class Roost:
         return None if until is None else self.now() + until - asyncio.get_running_loop().time()
 
     async def _send(self, id: str, conversation_id: str, content: Json, extras: Extras, **flags: bool) -> Message:
-        fields = with_extras({"type": "text", "content": content}, extras) | flags
-        poll, preview = extras.get("poll"), extras.get("preview")
-        needs_threads = "thread" in fields or bool(poll)
-        try:
-            await self.threads.wait_for_turn(needs_threads)
-        except asyncio.CancelledError:
-            if not needs_threads:
-                self._operations.send_unawaited(id, conversation_id, fields)
-            raise
-        fields = repaired(fields)
+        fields = repaired(with_extras({"type": "text", "content": content}, extras) | flags)
         restores = self._connection.session.restores
         accepted = await self._operations.perform("send", id, conversation_id, fields)
         if restores != self._connection.session.restores:
@@ -402,7 +395,8 @@ class Roost:
         if sent.thread is None:
             self._news.read(conversation_id, sent.seq)
         # The node finds the root of a reply and the site of a preview, and `accepted` has neither.
-        return await self._copy_after(sent, accepted) if (sent.thread or preview) and not sent.streaming else sent
+        needs_copy = (sent.thread or extras.get("preview")) and not sent.streaming
+        return await self._copy_after(sent, accepted) if needs_copy else sent
 
     async def edit(
         self, message: Message, content: Json, *, type: str | None = None, mentions: list[str] | None = None
@@ -548,7 +542,6 @@ class Roost:
             case "message":
                 self._copies.add(message := Message.of(frame))
                 self._deliveries.add(message, again)
-                self.threads.are_known |= "thread" in frame
                 if frame["sender_id"] in self._refused:
                     # Who has written may be watched.
                     self._refused = []
@@ -589,7 +582,6 @@ class Roost:
 
     def _handled(self, event: Message | Change) -> None:
         self._store.handle(event.conversation_id, event.seq)
-        self._bookmark.saw(event.sent_at)
         self._keep_bookmark()
         self._store.save()
         self._connection.session.stored(event.conversation_id, event.seq)
@@ -597,9 +589,8 @@ class Roost:
 
     def _keep_bookmark(self) -> None:
         self._bookmark.advance(min((each.sent_at for each in self._deliveries.unhandled), default=math.inf))
-        for name, value in ("since", self._bookmark.since), ("newest", self._bookmark.newest):
-            if value is not None:
-                self._store.set(name, str(value))
+        if self._bookmark.since is not None:
+            self._store.set("since", str(self._bookmark.since))
 
     def _account_ended(self, why: SignedOut) -> None:
         self._connection.sign_out(why)
@@ -618,7 +609,8 @@ class Roost:
         log.info("%s", status)
         self._deliveries.add_signal(StatusChanged(status))
         if status in ("signed_out", "replaced", "idle"):
-            reason = {"signed_out": why or SignedOut(), "replaced": Replaced()}.get(status, Closed())
+            stopped = self._connection.session.old_node_error or Closed()
+            reason = {"signed_out": why or SignedOut(), "replaced": Replaced()}.get(status, stopped)
             self._deliveries.end(reason)
             self._operations.end(reason)
             self._streams.end(reason)

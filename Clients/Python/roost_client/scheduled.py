@@ -2,7 +2,7 @@
 
 from collections.abc import AsyncIterator
 from dataclasses import dataclass, field
-from typing import Any, Literal, Unpack
+from typing import Literal, Unpack
 
 from .api import Api, segment
 from .errors import RoostError
@@ -36,7 +36,7 @@ class ScheduledMessage(Record):
 
 
 class Scheduled:
-    """These requests raise `already_sent` if it is too late, and `unsupported` at nodes before version 1.4."""
+    """These requests raise `already_sent` if it is too late."""
 
     def __init__(self, api: Api) -> None:
         self._api = api
@@ -60,7 +60,7 @@ class Scheduled:
 
     async def all(self) -> AsyncIterator[ScheduledMessage]:
         """Earliest first. A cluster that is partly down gives what it can, and then the error `incomplete`."""
-        response = await self._request("GET", "/scheduled")
+        response = await self._api.get("/scheduled")
         for item in response["scheduled"]:
             yield ScheduledMessage.of(item)
         if response.get("incomplete"):
@@ -72,19 +72,10 @@ class Scheduled:
         """Changes what is given and keeps the rest. A failed message waits again, and needs a new `at` for that."""
         message = with_extras(item.message if content is None else _edited(item.message, content), extras)
         body = {"at": item.at if at is None else at, "message": repaired(message)}
-        return ScheduledMessage.of(await self._request("PUT", _path(item), body))
+        return ScheduledMessage.of(await self._api.call("PUT", _path(item), body))
 
     async def delete(self, item: ScheduledMessage) -> None:
-        await self._request("DELETE", _path(item))
-
-    async def _request(self, method: str, path: str, body: Frame | None = None) -> Any:
-        try:
-            return await self._api.call(method, path, body)
-        except RoostError as error:
-            # A node that has these routes says which thing is unknown.
-            if error.status != 404 or error.code.startswith("unknown_"):
-                raise
-        raise RoostError("unsupported", "scheduled messages need nodes of version 1.4: upgrade the cluster")
+        await self._api.delete(_path(item))
 
 
 def _path(item: ScheduledMessage) -> str:

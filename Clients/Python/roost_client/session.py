@@ -19,7 +19,7 @@ from .actions import (
     Write,
 )
 from .backoff import Backoff
-from .errors import RoostError
+from .errors import NODE_TOO_OLD, Disconnected, RoostError
 from .frames import MAX_FRAME, Frame, check_size, repaired
 from .ids import new_id
 from .inbox import Inbox
@@ -56,6 +56,8 @@ class Session:
         """Counts how often the cluster was restored or has gone back in time. Seqs hold while this stays the same."""
         self.is_limited = False
         """The node of the open session reaches no majority of its cluster."""
+        self.old_node_error: Disconnected | None = None
+        """It is set once the session has stopped because its node is older than version 1.5."""
         self._backoff = Backoff(random)
         self._actions: list[Action] = []
         self._phase: Literal["idle", "authorizing", "dialing", "online", "waiting"] = "idle"
@@ -306,6 +308,11 @@ class Session:
                 self._actions.append(Deliver(frame))
 
     def _welcomed(self, welcome: Frame, now: float) -> None:
+        # Nodes of version 1.5 and later always name this feature. None of them can be in a cluster with this node.
+        if "notices" not in welcome.get("features", []):
+            self.old_node_error = Disconnected(*NODE_TOO_OLD)
+            self.stop()
+            return
         self._phase = "online"
         self._online_since = now
         self._liveness.heartbeat = max(1.0, welcome.get("heartbeat", 30))

@@ -1,8 +1,6 @@
 """Threads: the replies to a message, and the user's place in them."""
 
-import asyncio
-from collections.abc import AsyncIterator, Callable, Iterator
-from contextlib import contextmanager
+from collections.abc import AsyncIterator, Callable
 from dataclasses import dataclass, replace
 from typing import Self
 
@@ -44,79 +42,48 @@ class Thread(Record):
 
 
 class Threads:
-    """A thread is named by its root, by any of its replies, or by a `Thread`.
-
-    Nodes before version 1.2 have no threads, so the calls raise `unsupported`.
-    """
+    """A thread is named by its root, by any of its replies, or by a `Thread`."""
 
     def __init__(self, api: Api, store: Store, mark_read: Callable[[Message], None]) -> None:
         self._api = api
         self._store = store
         self._mark_read = mark_read
-        self.are_known = False
-        """A node has shown that it knows threads and polls."""
-        self._send_order = asyncio.Lock()
-        self._checks = 0
 
     @property
     def are_used(self) -> bool:
         """The program has asked for a thread or marked one, in this run or an earlier one with the same store."""
         return self._store.get("threads") is not None
 
-    @contextmanager
-    def _used(self) -> Iterator[None]:
+    def _note_use(self) -> None:
         self._store.set("threads", "used")
-        with _explained():
-            yield
 
     async def all(self, *, unread: bool = False) -> AsyncIterator[Thread]:
         """The threads that the user follows, latest reply first. With `unread`, only those with unread replies."""
-        with self._used():
-            async for thread in self._api.pages("/threads", "threads", limit=50, unread=str(unread).lower()):
-                yield Thread.of(thread)
+        self._note_use()
+        async for thread in self._api.pages("/threads", "threads", limit=50, unread=str(unread).lower()):
+            yield Thread.of(thread)
 
     async def get(self, thread: Message | Thread) -> Thread:
         """It works for a message without replies too."""
-        with self._used():
-            return Thread.of(await self._api.get(_path(thread)))
+        self._note_use()
+        return Thread.of(await self._api.get(_path(thread)))
 
     async def follow(self, thread: Message | Thread, following: bool = True) -> Thread:
         """Followers are pushed its replies, and have them counted. Who begins to follow has nothing unread."""
-        with self._used():
-            return Thread.of(await self._api.put(f"{_path(thread)}/me", following=following))
+        self._note_use()
+        return Thread.of(await self._api.put(f"{_path(thread)}/me", following=following))
 
     def mark_read(self, reply: Message) -> None:
         """The user has read its thread up to this reply. It is a signal like `Roost.mark_read`."""
         if reply.thread is None:
             raise RoostError("invalid_field", "this message is not in a thread: call roost.mark_read")
-        with self._used():
-            self._mark_read(reply)
+        self._note_use()
+        self._mark_read(reply)
 
     async def mark_all_read(self) -> None:
         """Marks all threads of all conversations as read."""
-        with self._used():
-            await self._api.post("/threads/read")
-
-    async def wait_for_turn(self, needs_threads: bool) -> None:
-        """Keeps sends in order while one waits for `require`. Those that wait together share one request."""
-        checks = self._checks
-        async with self._send_order:
-            if needs_threads and checks == self._checks:
-                await self.require()
-                self._checks += 1
-
-    async def require(self) -> None:
-        """Raises `unsupported` if a node is so old that it would take a reply or a poll for a plain message."""
-        if self.are_known:
-            return
-        try:
-            with _explained():
-                await self._api.get("/threads", limit=1)
-            self.are_known = True
-        except Exception as error:
-            # A message has to be stored and to wait, also while no node or token can be had.
-            if isinstance(error, RoostError) and error.code == "unsupported":
-                raise
+        self._note_use()
+        await self._api.post("/threads/read")
 
 
 def with_reply(root: Message, reply: Message) -> Message:
@@ -144,14 +111,3 @@ def with_reply(root: Message, reply: Message) -> Message:
 
 def _path(thread: Message | Thread) -> str:
     return f"/conversations/{thread.conversation_id}/threads/{thread.seq}"
-
-
-@contextmanager
-def _explained() -> Iterator[None]:
-    try:
-        yield
-    except RoostError as error:
-        if error.status != 404 or error.code in ("unknown_message", "unknown_conversation"):
-            raise
-        detail = "threads and polls need nodes of version 1.2: upgrade the cluster"
-        raise RoostError("unsupported", detail, status=404) from error

@@ -9,6 +9,9 @@ from typing import Any
 from aiohttp import web
 from aiohttp.test_utils import TestServer
 
+FEATURES = ["buttons", "calls", "changes", "lean", "notices", "polls", "signals", "state", "streams"]
+"""What a node names in each `welcome`."""
+
 
 def copy_of(seq: int, **fields: Any) -> dict[str, Any]:
     """A message of the conversation `c`."""
@@ -51,6 +54,8 @@ class FakeNode:
         """What `GET` gives, by path."""
         self.refusal: dict[str, Any] | None = None
         """If it is set, these paths get it instead, with the status 401, or 403 if it is `retryable`."""
+        self.headers = {"Cache-Control": "no-store"}
+        """The headers of its response to an unknown path."""
         self.asked: list[str] = []
         """The paths that it has answered."""
         self._sessions: asyncio.Queue[FakeSession] = asyncio.Queue()
@@ -60,9 +65,9 @@ class FakeNode:
         return await self._sessions.get()
 
     async def session(self, **welcome: Any) -> FakeSession:
-        """Welcomes the next client. The cluster offers `state` unless `features` says otherwise."""
+        """Welcomes the next client."""
         session = await self.dialled()
-        await session.say("welcome", **({"features": ["state"]} | welcome))
+        await session.say("welcome", **({"features": FEATURES} | welcome))
         return session
 
     async def serve(self, request: web.Request) -> web.StreamResponse:
@@ -72,7 +77,7 @@ class FakeNode:
             self.asked.append(request.path)
             return web.json_response(self.answers[request.path])
         if not request.path.startswith("/api/ws/"):
-            raise web.HTTPNotFound
+            return web.json_response({"code": "not_found"}, status=404, headers=self.headers)
         socket = web.WebSocketResponse(protocols=["roost.v1"])
         session = FakeSession(request.query["start"], socket, asyncio.Queue(), dict(request.query))
         await session.socket.prepare(request)

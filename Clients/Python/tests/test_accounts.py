@@ -13,7 +13,7 @@ from roost_client import RoostError, SignedOut, connect, sign_in
 from roost_client.errors import AccountEnd
 from roost_client.store import Store
 
-from .fake_node import fake_node
+from .fake_node import FEATURES, fake_node
 from .test_fake_node import token
 
 UNSENT = {"op": "send", "id": "m", "conversation_id": "c", "type": "text", "content": "a secret"}
@@ -199,7 +199,7 @@ def test_a_paused_token_keeps_everything_and_says_why() -> None:
             await refused.socket.close(code=4403)
             session = await node.dialled()
             assert roost.error and roost.error.code == "sign_on_required"
-            await session.say("welcome")
+            await session.say("welcome", features=FEATURES)
             await session.accept()
             await sending
             assert roost.error is None

@@ -12,9 +12,8 @@ from .vectors import vectors
 
 @pytest.mark.parametrize("case", vectors("start"), ids=lambda it: it["name"])
 def test_start_vector(case: dict[str, Any]) -> None:
-    bookmark = Bookmark(case["start"], is_known="known" in case, since=None, newest=None)
-    for sent_at in case.get("known", []):
-        bookmark.saw(sent_at)
+    newest = max(case.get("known", []), default=None)
+    bookmark = Bookmark(case["start"], is_known="known" in case, since=None, newest=newest)
     for frame in case["frames"]:
         bookmark.received(frame)
         bookmark.advance(math.inf)

@@ -41,7 +41,7 @@ def test_vector(case: dict[str, Any]) -> None:
         arrived: dict[int, Message] = {}
         history.get.side_effect = lambda _, seqs: [arrived[seq] for seq in seqs]
         copies = Copies(history, Deliveries(lambda _: None), lambda: clock.at(now))
-        copies.received({"op": "welcome", "features": ["state"]})
+        copies.received({"op": "welcome"})
         for step in case["steps"]:
             now = step.get("clock", now)
             frame = step.get("receive", {"op": "conversation", "conversation": GROUP | step.get("told", {})})
@@ -69,7 +69,6 @@ async def handed_out(roost: Roost, session: FakeSession) -> list[Event]:
     return found
 
 
-@pytest.mark.parametrize("features", [["state"], []])
 @pytest.mark.parametrize(
     ("end", "copy"),
     [
@@ -83,24 +82,23 @@ async def handed_out(roost: Roost, session: FakeSession) -> list[Event]:
     ],
     ids=["expired", "edited", "deleted", "hidden", "cleared", "skipped", "still there"],
 )
-def test_no_event_keeps_a_text_that_is_gone(end: dict[str, Any], copy: Any, features: list[str]) -> None:
+def test_no_event_keeps_a_text_that_is_gone(end: dict[str, Any], copy: Any) -> None:
     async def test() -> None:
         async with fake_node() as node, connect(node.url, get_token=token) as roost:
-            session = await node.session(time=1000, features=features)
+            session = await node.session(time=1000)
             message = copy_of(1, content="secret", expires_at=1060)
             edited = message | {"content": "secret too", "edited_at": 1000}
             node.answers[HISTORY] = [] if copy and copy.get("hidden") else [copy or edited]
             await session.say("conversation", conversation=GROUP | {"last_message": message})
             await session.say("message", n=1, **message)
             await session.say(**CHANGE, n=2, seq=2, kind="edit", content="secret too")
-            if features:
-                await session.say("updated", n=3, message=edited | {"revision": 2})
+            await session.say("updated", n=3, message=edited | {"revision": 2})
             await session.say(**end)
-            if features and copy:
+            if copy:
                 await session.say("updated", n=4, message=copy | {"revision": 3})
             secrets = [each for each in await handed_out(roost, session) if "secret" in repr(each)]
             assert len(secrets) == (3 if end["op"] == "pong" else 0)
-            assert not features or HISTORY not in node.asked
+            assert HISTORY not in node.asked
 
     asyncio.run(test())
 
@@ -136,11 +134,11 @@ def test_after_reload_what_waits_is_loaded_again() -> None:
     asyncio.run(test())
 
 
-@pytest.mark.parametrize("how", ["updated", "full window", "no state"])
+@pytest.mark.parametrize("how", ["updated", "full window"])
 def test_a_change_returns_the_copy_of_the_node(how: str) -> None:
     async def test() -> None:
         async with fake_node() as node, connect(node.url, get_token=token) as roost:
-            session = await node.session(features=[] if how == "no state" else ["state"])
+            session = await node.session()
             copy = copy_of(1, reactions={"👍": 7}, my_reactions=["👍"], revision=99)
             node.answers[HISTORY] = [copy]
             reacting = asyncio.create_task(roost.react(Message.of(copy_of(1)), "👍"))

@@ -47,13 +47,13 @@ def test_a_lean_list_has_only_the_members_that_name_a_row(cluster: Cluster) -> N
     run(test())
 
 
-def test_all_pages_of_a_node_that_ignores_since_are_the_whole_list() -> None:
+def test_all_pages_after_a_reset_are_the_whole_list() -> None:
     async def test() -> None:
         pages: list[dict[str, Any]] = [
-            {"conversations": [{"id": "a", "type": "group"}], "next_cursor": "on"},
+            {"conversations": [{"id": "a", "type": "group"}], "next_cursor": "on", "state": "s", "reset": True},
             {"conversations": [{"id": "b", "type": "group"}], "next_cursor": None},
         ]
         changes = await Conversations(Mock(get=AsyncMock(side_effect=pages)), Mock(), Mock()).changes("old")
-        assert ([each.id for each in changes.conversations], changes.reset, changes.state) == (["a", "b"], True, None)
+        assert ([each.id for each in changes.conversations], changes.reset, changes.state) == (["a", "b"], True, "s")
 
     run(test())

@@ -1,29 +1,12 @@
 """Notification levels and scheduled messages."""
 
-from unittest.mock import AsyncMock
-
 import pytest
 
-from roost_client import Button, Buttons, ConversationChanged, Message, Poll, Preview, RoostError, connect
+from roost_client import Button, Buttons, ConversationChanged, Message, Poll, Preview, RoostError
 
 from .cluster import Cluster
-from .fake_node import fake_node
-from .test_agreement import token
 from .test_cluster import first, run, sign_in, somebody
 from .test_joining import every
-
-
-def test_an_older_node_is_unsupported(monkeypatch: pytest.MonkeyPatch) -> None:
-    async def test() -> None:
-        async with fake_node() as node, connect(node.url, get_token=token) as roost:
-            with pytest.raises(RoostError, match="unsupported"):
-                await every(roost.scheduled.all())
-            monkeypatch.setattr(roost.api, "call", AsyncMock(return_value={"id": "c"}))
-            for request in roost.account.update(notify="mentions"), roost.conversations.update_own("c", notify="all"):
-                with pytest.raises(RoostError, match="unsupported"):
-                    await request
-
-    run(test())
 
 
 def test_the_badge_follows_both_levels(cluster: Cluster) -> None:

@@ -21,9 +21,10 @@ from roost_client.actions import (
 from roost_client.nodes import Nodes
 from roost_client.session import Session
 
+from .fake_node import FEATURES
 from .vectors import vectors
 
-WELCOME = {"op": "welcome", "heartbeat": 30, "window": 256}
+WELCOME = {"op": "welcome", "heartbeat": 30, "window": 256, "features": FEATURES}
 NOTHING_MORE = 1e-9
 
 
@@ -42,6 +43,8 @@ class Harness:
         match step:
             case {"start": _}:
                 session.start()
+            case {"receive": {"op": "welcome"} as frame}:
+                session.received({"features": FEATURES} | frame, now)
             case {"receive": frame}:
                 session.received(frame, now)
             case {"closed": code}:
@@ -56,7 +59,7 @@ class Harness:
             case {"spare": "failed"}:
                 session.spare_failed(now)
             case {"spare": _}:
-                session.spare_welcomed({"op": "welcome"}, now)
+                session.spare_welcomed(WELCOME, now)
             case {"perform": operation}:
                 session.perform(operation)
             case {"stored": {"conversation_id": conversation, "seq": seq}}:

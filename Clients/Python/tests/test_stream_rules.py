@@ -73,8 +73,7 @@ def with_copies(steps: list[dict[str, Any]]) -> list[dict[str, Any]]:
 
 
 @cases("listener")
-@pytest.mark.parametrize("features", [["state"], []])
-def test_listening(steps: list[dict[str, Any]], features: list[str], tmp_path: Path) -> None:
+def test_listening(steps: list[dict[str, Any]], tmp_path: Path) -> None:
     async def listen(roost: Roost, handed: asyncio.Queue[Message]) -> None:
         async for message in roost.messages():
             handed.put_nowait(message)
@@ -88,12 +87,10 @@ def test_listening(steps: list[dict[str, Any]], features: list[str], tmp_path: P
                     store = store if step["restart"] == "store" else tmp_path / f"db{n}"
                     roost = await run.enter_async_context(connect(node.url, get_token=token, store=store))
                     run.callback(asyncio.create_task(listen(roost, handed)).cancel)
-                    session = await node.session(time=1000, features=features)
-                if "copy" in step and not features:
-                    node.answers["/api/conversations/c/messages"] = [step["copy"] | {"revision": 0}]
+                    session = await node.session(time=1000)
                 if "receive" in step:
                     await session.say(**step["receive"], n=3 * n)
-                if "copy" in step and features:
+                if "copy" in step:
                     await session.say("updated", n=3 * n + 1, message=step["copy"])
                 # The one loop gets this after all that came before.
                 await session.say(

@@ -16,17 +16,10 @@ from .test_fake_node import round_trip
 from .test_joining import every
 
 
-def test_a_node_of_1_1_gets_no_reply_and_no_poll() -> None:
+def test_a_message_has_no_field_that_is_none() -> None:
     async def test() -> None:
         async with fake_node() as node, connect(node.url, get_token=token) as roost:
             session = await node.session()
-            for call in (
-                roost.send("c", "reply", thread=1),
-                roost.send("c", "Where?", poll=Poll(["Lake", "Hills"])),
-                every(roost.threads.all()),
-            ):
-                with pytest.raises(RoostError, match=r"unsupported: .* version 1\.2"):
-                    await call
             _, frame = await asyncio.gather(roost.send("c", "plain", thread=None, preview=None), session.accept())
             assert frame["content"] == "plain" and not {"thread", "preview"} & set(frame)
 
@@ -41,6 +34,7 @@ def test_nothing_overtakes_a_reply_or_a_poll() -> None:
             extras = [{}, {"thread": 1}, {}, {"poll": Poll(["Lake", "Hills"])}, {}]
             sends = [asyncio.create_task(roost.send("c", str(n), **each)) for n, each in enumerate(extras)]
             assert [(await session.hear("send"))["content"] for _ in sends] == ["0", "1", "2", "3", "4"]
+            assert "/api/threads" not in node.asked
             for send in sends:
                 send.cancel()
 
@@ -50,7 +44,6 @@ def test_nothing_overtakes_a_reply_or_a_poll() -> None:
 def test_a_message_that_is_cancelled_behind_a_reply_is_still_sent() -> None:
     async def test() -> None:
         async with fake_node() as node, connect(node.url, get_token=token) as roost:
-            node.answers["/api/threads"] = {"threads": [], "next_cursor": None}
             session = await node.session()
             reply = asyncio.create_task(roost.send("c", "reply", thread=1))
             plain = asyncio.create_task(roost.send("c", "plain"))
@@ -66,7 +59,6 @@ def test_a_message_that_is_cancelled_behind_a_reply_is_still_sent() -> None:
 def test_a_reply_and_a_vote_outlast_a_restart(tmp_path: Path) -> None:
     async def test() -> None:
         async with fake_node() as node:
-            node.answers["/api/threads"] = {"threads": [], "next_cursor": None}
             poll = Message(id="m", conversation_id="c", seq=1, sender_id="bob", sent_at=1000)
             async with connect(node.url, get_token=token, store=tmp_path / "store") as roost:
                 session, written = await node.session(), []

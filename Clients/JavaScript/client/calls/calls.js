@@ -113,7 +113,7 @@ export class Calls {
 
   /** @param {import('./types').Refusal} refusal */
   #errorOf({ code, detail, retryable, retry_after_ms: retryAfter }) {
-    return new this.#RoostError(code === 'unknown_op' ? 'unsupported' : code, detail, { retryable, retryAfter })
+    return new this.#RoostError(code, detail, { retryable, retryAfter })
   }
 
   /** @param {string} id @param {boolean} [video] */
@@ -133,10 +133,7 @@ export class Calls {
       throw new this.#RoostError('no_webrtc', 'calls need a browser with WebRTC')
     }
     const closings = this.#closings
-    const ice = await this.#core.http.get('/calls/ice').catch(error => {
-      if (error.status !== 404) throw error
-      throw new this.#RoostError('unsupported', 'calls need Roost 1.2: upgrade the nodes')
-    })
+    const ice = await this.#core.http.get('/calls/ice')
     const renewAt = this.#halfLifeOf(ice)
     const capture = new Capture(() => this.#captureChanged())
     await capture.open(withCamera)

@@ -1,6 +1,9 @@
 import { createHash } from 'node:crypto'
 import { environment } from '../../client/environment.js'
 
+/** What a node names in each `welcome`. */
+export const FEATURES = ['buttons', 'calls', 'changes', 'lean', 'notices', 'polls', 'signals', 'state', 'streams']
+
 /**
  * A cluster in memory, as small as can be, that speaks the protocol of docs/reference/client-protocol.md: for what real
  * nodes can't be made to do at a given moment. Time goes faster here.
@@ -21,13 +24,12 @@ export class FakeCluster {
   /** False: nobody can reach it. */
   isUp = true
   id = 'first'
-  /** False: it is being upgraded, and sends neither revisions nor `updated`. */
-  offersState = true
-  offersNotices = false
   /** True: a session whose `seen` is not in the log is told `rewound`. */
   checksSeen = false
   /** Further fields of each `welcome`. */
   welcome = {}
+  /** The headers of its responses. */
+  headers = { 'cache-control': 'no-store' }
 
   constructor({ speed = 50 } = {}) {
     this.speed = speed
@@ -79,8 +81,9 @@ export class FakeCluster {
     const { sub: me } = JSON.parse(Buffer.from(headers.authorization.split('.')[1], 'base64url').toString())
     const [, , resource, id, part] = pathname.split('/')
     const answer = this.answer(me, method, resource, id, part, searchParams, body && JSON.parse(body))
-    if (answer === undefined) return Response.json({ code: 'not_found', detail: url }, { status: 404 })
-    return Response.json(answer)
+    const init = { headers: this.headers }
+    if (answer === undefined) return Response.json({ code: 'not_found', detail: url }, { ...init, status: 404 })
+    return Response.json(answer, init)
   }
 
   answer(me, method, resource, id, part, query, body) {
@@ -104,7 +107,7 @@ export class FakeCluster {
     return {
       ...conversation,
       last_seq: log.length,
-      ...(this.offersState && { revision: log.length + read_seq }),
+      revision: log.length + read_seq,
       member_count: members.length,
       members: members.map(id => ({ ...this.users.get(id), role: 'member', read_seq: reads.get(id) ?? 0 })),
       read_seq,
@@ -127,10 +130,10 @@ export class FakeCluster {
     const replies = log.filter(({ op, thread }) => op === 'message' && thread === message.seq)
     const { seq: last_seq, sent_at: last_at, sender_id } = replies.at(-1) ?? {}
     if (last_seq) message.replies = { count: replies.length, last_seq, last_at, user_ids: [sender_id] }
-    if (this.offersState) message.revision = last_seq ?? message.seq
+    message.revision = last_seq ?? message.seq
     for (const { kind, seq, target, content, sent_at, pinned } of log.filter(({ op }) => op === 'changed')) {
       if (target !== message.seq) continue
-      if (this.offersState) message.revision = Math.max(message.revision, seq)
+      message.revision = Math.max(message.revision, seq)
       if (kind === 'pin') message.pinned = pinned
       if (kind === 'edit') Object.assign(message, { content, edited_at: sent_at })
       if (kind === 'delete') Object.assign(message, { type: 'deleted', content: null, deleted: true })
@@ -194,11 +197,10 @@ class FakeSocket {
       for (const other of cluster.sessions) if (other.user === this.user && other.device === this.device) other.closed(4409)
       this.readyState = 1
       cluster.sessions.add(this)
-      const features = [cluster.offersState && 'state', cluster.offersNotices && 'notices'].filter(Boolean)
       const [id, seq, sentAt] = url.searchParams.get('seen')?.split(',') ?? []
       const rewound = cluster.checksSeen && id && String(cluster.conversations.get(id).log[seq - 1]?.sent_at) !== sentAt
       const more = { ...(rewound && { rewound }), ...cluster.welcome }
-      this.tell({ op: 'welcome', cluster_id: cluster.id, heartbeat: 30, window: 256, features, ...more })
+      this.tell({ op: 'welcome', cluster_id: cluster.id, heartbeat: 30, window: 256, features: FEATURES, ...more })
       this.catchUp()
       this.tell({ op: 'caught_up' })
     })
@@ -229,7 +231,7 @@ class FakeSocket {
         if (this.#unacknowledged.length >= 256) return
         this.#written.set(id, entry.seq)
         const isOwn = entry.origin_device_id === this.device && entry.sender_id === this.user
-        const target = this.cluster.offersState && log[entry.target - 1]
+        const target = log[entry.target - 1]
         // The cursor stays before a change until its `updated` is acknowledged.
         if (!isOwn) this.#deliver({ ...this.cluster.current(log, entry), op: entry.op }, id, entry.seq - (target ? 1 : 0))
         if (!target) continue

@@ -4,8 +4,6 @@ import { FakeCluster } from './fake-cluster.js'
 
 /** A fake cluster whose own work does not grow with its log. A page of history shows no changes. */
 class PlainCluster extends FakeCluster {
-  offersNotices = true
-
   answer(me, method, resource, id, part, query, body) {
     if (part !== 'threads') return super.answer(me, method, resource, id, part, query, body)
     const { log } = this.conversations.get(id)
