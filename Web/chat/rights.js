@@ -23,7 +23,7 @@ export const mayAddTo = conversation =>
   !roost.me?.guest && (leads(conversation) || Boolean(conversation.role && conversation.membersAdd))
 
 /**
- * Whether the user can choose which messages of a chat notify them. A client of version 1.3 cannot.
+ * Whether the user can choose which messages of a chat notify them.
  * @param {Conversation} conversation
  */
-export const hasLevel = ({ type, role, notify }) => isGroup({ type }) && role && notify !== undefined
+export const hasLevel = ({ type, role }) => isGroup({ type }) && role

@@ -54,7 +54,7 @@ export class MessageComposer extends Follower {
       ['poll', t('Poll'), () => this.#newPoll()],
       isSecureContext && ['location', t('Location'), () => show('../phone/location', this.#chat.id, this)],
       this.#maySchedule ? ['sending', t('Send later'), () => this.#sendLater()]
-        : roost.schedule && ['sending', t('Scheduled messages'), () => show('../later/dialog', 'scheduled')],
+        : ['sending', t('Scheduled messages'), () => show('../later/dialog', 'scheduled')],
       typesOnGlass.matches ? ['info', t('Formatting'), () => show('help', false)]
         : ['info', t('Formatting and keys'), () => show('help')]))
     this.#parts.send.addEventListener('contextmenu', event => {
@@ -305,8 +305,7 @@ export class MessageComposer extends Follower {
     return { ...draftOf(this.#chat.id), text, preview: this.#parts.preview.preview }
   }
 
-  /** The page around may have given the element a client of version 1.3. */
-  get #maySchedule() { return roost.schedule && !this.#about.editing && !this.#parts.send.disabled }
+  get #maySchedule() { return !this.#about.editing && !this.#parts.send.disabled }
 
   #sendLater() {
     this.#mentions?.close()

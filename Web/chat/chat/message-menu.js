@@ -58,7 +58,7 @@ function entries(chat, message, place, { reply, openThread, edit, select }) {
     isWhole && !message.call && !routeOf().isFixed && ['forward', t('Forward'), () => show('forward', chat, message)],
     maySave && type !== 'self' &&
       ['save', isSaved ? t('Remove from Later') : t('Save for later'), () => show('../saved/save', message, !isSaved)],
-    maySave && roost.schedule && ['bell', t('Remind me'), () => show('../scheduled/remind', message)],
+    maySave && ['bell', t('Remind me'), () => show('../scheduled/remind', message)],
     ...(message.poll && loaded.get('../polls/poll')?.menuEntries(chat, message)) ?? [],
     copy, download,
     there && ['sent', t('Select'), select],

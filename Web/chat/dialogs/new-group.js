@@ -17,8 +17,7 @@ export function show(wantsLink = false) {
   const fields = [name, descriptionField(), rules(), picker]
   const dialog = openDialog(t('New group'), form({}, fields, t('Create group'), async values => {
     const people = [...picker.chosen.keys()]
-    // Nodes of version 1.1 refuse even an empty description.
-    const description = values.description.trim() || undefined
+    const description = values.description.trim()
     const membersAdd = values.visibility === 'open' || undefined
     const group = { ...values, name: values.name.trim(), description, people, membersAdd }
     const chat = await attempt(createGroup(group))

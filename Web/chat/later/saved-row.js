@@ -31,7 +31,7 @@ export class SavedRow extends HTMLElement {
     const time = seq ? dueTime(sentAt, roost.now()) : t('Waiting to be sent')
     write(this.#time, isReminder ? `🔔 ${time}` : time)
     write(this.#comment, comment)
-    this.#remind.hidden = !roost.schedule || !later().originalOf(place)
+    this.#remind.hidden = !later().originalOf(place)
   }
 }
 

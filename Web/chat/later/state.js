@@ -202,8 +202,7 @@ class Later {
   async #fetchScheduled() {
     const version = roost.conversations().items
       .flatMap(({ id, scheduled, role }) => scheduled ? JSON.stringify([id, scheduled, role]) : []).sort().join()
-    // The page around may have given the element a client of version 1.3.
-    if (version === this.#scheduledVersion || !roost.scheduled) return false
+    if (version === this.#scheduledVersion) return false
     this.#scheduledVersion = version
     this.scheduled = await roost.scheduled().catch(error => {
       this.#scheduledVersion = null

@@ -8,8 +8,7 @@ import { listen } from '../dom.js'
 export function keepRootRevealed(panel, list) {
   const lastId = () => list.chat?.messages.at(-1)?.id
   const openedWith = lastId()
-  // A page of version 1.3 that was left open loads this file too, and its list lacks the method.
-  const sizes = new ResizeObserver(() => lastId() === openedWith ? list.revealRoot?.() : stop())
+  const sizes = new ResizeObserver(() => lastId() === openedWith ? list.revealRoot() : stop())
   const listeners = ['wheel', 'pointerdown', 'keydown']
     .map(event => listen(panel, event, stop, { capture: true, passive: true }))
   for (const part of list.querySelectorAll('.view, [role=list]')) sizes.observe(part)
