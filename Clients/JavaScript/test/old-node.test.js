@@ -69,9 +69,9 @@ suite('a node before version 1.5', () => {
     const { cluster, openTab } = scene(context)
     const roost = openTab()
     await roost.connect()
-    await assert.rejects(roost.createLinkCode(), { code: 'not_found' })
+    await assert.rejects(roost.scheduled(), { code: 'not_found' })
     cluster.headers = {}
-    await assert.rejects(roost.createLinkCode(), { ...TOO_OLD, status: 404 })
+    await assert.rejects(roost.scheduled(), { ...TOO_OLD, status: 404 })
     assert.equal(roost.status, 'online')
   })
 })
