@@ -186,7 +186,9 @@ export class Roost extends Live {
         else return
         ends.forEach(end => end())
       }
-      const ends = [this.#conversations.on('change', look), this.on('change', look), this.on('closed', look)]
+      // No `change` comes if the status quickly returns to what it was, so `status` is needed too.
+      const ends = ['change', 'status', 'closed'].map(event => this.on(event, look))
+      ends.push(this.#conversations.on('change', look))
       look()
     })
   }

@@ -44,6 +44,17 @@ suite('a node before version 1.5', () => {
     })
   }
 
+  test('makes `connect` fail again before the next frame of the screen', async context => {
+    const { cluster, openTab } = scene(context)
+    cluster.welcome = { features: undefined }
+    context.mock.method(performance, 'now', () => 0)
+    context.mock.timers.enable({ apis: ['setTimeout'] })
+    const roost = openTab()
+    await assert.rejects(roost.connect(), TOO_OLD)
+    await assert.rejects(roost.connect(), TOO_OLD)
+    context.mock.timers.reset()
+  })
+
   test('is reported in each tab', async context => {
     const { cluster, openTab } = scene(context)
     cluster.welcome = { features: undefined }
