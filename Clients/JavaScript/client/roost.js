@@ -430,7 +430,8 @@ export class Roost extends Live {
     this.#retryAt = retryAt
     this.changed()
     // With stored chats, `connect` has resolved already and cannot report the error.
-    if (isOther && this.#hasMetOldNode && this.#conversations.loaded) console.error('Roost:', this.#oldNodeError.message)
+    const isUnreported = isOther && this.#hasMetOldNode && this.#conversations.loaded
+    if (isUnreported) console.error('Roost:', this.#oldNodeError.message)
     if (isOther) this.emit('status', status)
     if ((isOther || reason) && status === 'signedOut') this.emit('signedOut', reason)
   }
