@@ -213,6 +213,12 @@ let package = Package(
                 "RoostSimulation", "RoostClient", "RoostCLI", "CAllocator", nioCore, nioPosix, arguments, histogram,
                 subprocess, systemPackage,
             ], swiftSettings: unoptimised),
+        .executableTarget(
+            name: "RoostPopulate",
+            dependencies: [
+                "RoostModel", "RoostCore", "RoostChat", "RoostStorage", "RoostNode", "RoostServer", "RoostCLI",
+                "CAllocator", arguments,
+            ], path: "Tests/RoostPopulate", swiftSettings: unoptimised),
         .target(name: "RoostTesting", path: "Tests/RoostTesting", swiftSettings: unoptimised),
         .testTarget(
             name: "RoostModelTests", dependencies: ["RoostModel", "RoostCore"], swiftSettings: unoptimised),
@@ -281,7 +287,7 @@ let package = Package(
             name: "RoostProcessTests",
             dependencies: [
                 "RoostCore", "RoostModel", "RoostProtocol", "RoostClient", "RoostCLI", "RoostLab", "RoostTesting",
-                nioCore, nioPosix, subprocess,
+                "RoostHTTP", "RoostServer", nioCore, nioPosix, histogram, subprocess,
             ],
             swiftSettings: unoptimised),
     ],

@@ -368,11 +368,11 @@ NOT_RUN = {
         POST admin:/admin/data/piece, POST admin:/admin/data/import, POST admin:/admin/data/backed-up""",
     "They copy one attachment for those commands, whatever else the cluster holds": """
         GET admin:/admin/data/files/*, PUT admin:/admin/data/uploads/*""",
-    "They start nodes or move replicas between several, which Benchmarks/accounts and Benchmarks/scale measure": """
+    "They start nodes, which Benchmarks/accounts measures, or move replicas between several": """
         roost up, roost node, roost leave, roost remove, roost replication, roost recover, POST admin:/admin/drain,
         POST admin:/admin/leave, POST admin:/admin/remove, POST admin:/admin/replication""",
     "They use none of a cluster's data": """
         roost help, roost setup, roost certs init, roost certs issue, roost certs renew, roost certs show""",
     "They are tools for testing, whose arguments say how much they do": """
-        roost bench, roost simulate, roost torture, roost populate""",
+        roost bench, roost simulate, roost torture""",
 }

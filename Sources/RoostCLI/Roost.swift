@@ -15,7 +15,7 @@ struct Roost: AsyncParsableCommand {
             BackupCommand.self, RestoreCommand.self, TakeOverCommand.self, ExportCommand.self, ImportCommand.self,
             RegisterCommand.self, LoginCommand.self,
             WebSocketCommand.self, CallCommand.self, BenchEntry.self, RecoverCommand.self, SimulateEntry.self,
-            TortureEntry.self, PopulateCommand.self,
+            TortureEntry.self,
         ])
 }
 

@@ -28,35 +28,6 @@ extension ProcessSuite {
             #expect(!FileManager.default.fileExists(atPath: directory), "nothing is left where nothing broke")
         }
 
-        /// How long anything takes says nothing on a busy machine: what counts is what nobody may lose.
-        @Test("Two attacks: others lose nothing, and no node is held for dead", .timeLimit(.minutes(6)))
-        func abuse() async throws {
-            let directory = NSTemporaryDirectory() + "roost-torture-test-\(newID())"
-            let log = NSTemporaryDirectory() + "roost-torture-test-\(newID())"
-            defer {
-                for suffix in [".out", ".err"] { try? FileManager.default.removeItem(atPath: log + suffix) }
-                try? FileManager.default.removeItem(atPath: directory)
-            }
-            let child = try ChildProcess(
-                try RoostProgram.path(),
-                [
-                    "torture", "--abuse", "--attacks", "calls,silence", "--seconds", "2", "--rate", "50", "--directory",
-                    directory, "--busy-machine",
-                ], log: log)
-            _ = try await child.exited(within: .seconds(240))
-            let rows = child.output.split(separator: "\n").map {
-                $0.split(separator: "  ").map { $0.filter { $0 != " " } }
-            }
-            let header = try #require(rows.first { $0.first == "attack" }, "\(child.output)\n\(child.errors)")
-            let results = rows.filter { $0.count >= header.count - 1 && ["calls", "silence"].contains($0[0]) }
-            #expect(results.count == 2, "\(child.output)")
-            for column in ["dead", "lost"] {
-                let place = try #require(header.firstIndex(of: column))
-                #expect(results.allSatisfy { $0[place] == "0" }, "\(column): \(child.output)")
-            }
-            #expect(child.output.contains("200 × "), "the attack takes place: \(child.output)")
-        }
-
         @Test("What it refuses", .timeLimit(.minutes(6)))
         func refusals() async throws {
             let directory = NSTemporaryDirectory() + "roost-torture-test-\(newID())"
@@ -66,8 +37,6 @@ extension ProcessSuite {
                 (64, "--faults", ["--faults", "kill,tickle"]), (64, "--faults", ["--faults", ""]),
                 (64, "--nodes", ["--nodes", "2"]), (64, "--minutes", ["--minutes", "0"]),
                 (64, "--rate", ["--rate", "0"]), (64, "--stop-seconds", ["--stop-seconds", "5,x"]),
-                (64, "--attacks", ["--abuse", "--attacks", "sync,tickle"]),
-                (64, "--seconds", ["--abuse", "--seconds", "0"]),
                 (64, "no program", ["--upgrade-from", directory + "/roost"]), (64, "--one-way", ["--one-way"]),
                 (73, "exists already", ["--directory", directory]),
             ]

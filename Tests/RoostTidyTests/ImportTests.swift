@@ -80,8 +80,7 @@ import Testing
         (
             "RoostLab",
             chat.union([
-                "RoostClient", "RoostServer", "RoostOperations", "RoostNode", "RoostSimulation", "RoostHTTP",
-                "RoostCLI",
+                "RoostClient", "RoostServer", "RoostOperations", "RoostNode", "RoostSimulation", "RoostCLI",
             ]), program.union(["Histogram"])
         ),
     ]

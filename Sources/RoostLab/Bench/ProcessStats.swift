@@ -41,16 +41,6 @@ struct ProcessStats: Sendable, Equatable {
         }
     }
 
-    /// The CPU time of the process's event loops.
-    static func loopSeconds(_ pid: Int32) -> Double {
-        let threads: [String] = (try? FileManager.default.contentsOfDirectory(atPath: "/proc/\(pid)/task")) ?? []
-        func read(_ file: String) -> String {
-            (try? String(contentsOfFile: "/proc/\(pid)/task/\(file)", encoding: .utf8)) ?? ""
-        }
-        return threads.filter { read("\($0)/comm").hasPrefix("NIO-ELT") }
-            .compactMap { Double(read("\($0)/schedstat").prefix { $0 != " " }) }.reduce(0, +) / 1e9
-    }
-
     /// The number after `name` at the start of a line, or 0.
     static func number(_ name: String, in text: String) -> UInt64 {
         text.split(separator: "\n").first { $0.hasPrefix(name) }?

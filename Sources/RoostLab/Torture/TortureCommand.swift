@@ -9,9 +9,6 @@ struct TortureCommand: AsyncParsableCommand {
             Starts nodes on free ports of this machine, has clients send and receive on all of them, and kills, stops \
             and cuts off nodes at random moments. After each round every device must have each accepted message once \
             and in order. If not, the exit code is 1, and data and logs are kept. The same seed draws the same faults.
-
-            --abuse breaks nothing. Hostile accounts do everything that the limits allow, one attack after the other, \
-            and other users should hardly notice.
             """)
 
     @Option(help: "Minutes to keep starting new rounds.")
@@ -48,24 +45,8 @@ struct TortureCommand: AsyncParsableCommand {
     @Flag(help: "Take a backup during each round, and in the end restore and check the last two.")
     var backup = false
 
-    @Flag(help: "Attack the cluster as its own users could, and measure how much other users notice.")
-    var abuse = false
-
-    @Option(help: "With --abuse: attacks to run, separated by commas; \"list\" prints them (default: all).")
-    var attacks: String?
-
-    @Option(help: "With --abuse: seconds per turn. Each attack has two turns without it and two with it.")
-    var seconds = 10.0
-
-    @Option(help: "With --abuse: the factor by which the p99 of other users' messages may grow.")
-    var factor = AbuseRule().factor
-
-    @Flag(help: "With --abuse: let the attacker compete for the processor, instead of using only idle time.")
-    var busyMachine: Bool = false
-
     func run() async throws {
         let upgrade = try upgradePlan()
-        if abuse { return try await runAbuse() }
         guard minutes > 0, minutes <= 100_000 else { throw Failure("--minutes must be above 0", .usage) }
         try checkLoad()
         let faults = faults ?? (upgrade == nil ? "kill,stop,cut,silence,hang,wipe" : "")
@@ -99,7 +80,6 @@ struct TortureCommand: AsyncParsableCommand {
             if oneWay { throw Failure("--one-way needs --upgrade-from", .usage) }
             return nil
         }
-        guard !abuse else { throw Failure("--upgrade-from cannot be combined with --abuse", .usage) }
         guard FileManager.default.isExecutableFile(atPath: upgradeFrom) else {
             throw Failure("--upgrade-from: there is no program at \(upgradeFrom)", .usage)
         }
@@ -119,34 +99,5 @@ struct TortureCommand: AsyncParsableCommand {
             throw Failure("\(path) exists already: choose another --directory", .cantCreate)
         }
         return URL(fileURLWithPath: path).standardizedFileURL.path
-    }
-
-    private func runAbuse() async throws {
-        if attacks == "list" {
-            Console.table(["attack", ""], Attack.all.map { [$0.name, $0.summary] }).forEach { Console.out($0) }
-            return
-        }
-        try checkLoad()
-        guard seconds >= 1, seconds <= 3_600 else { throw Failure("--seconds must be 1 to 3600", .usage) }
-        guard factor >= 1 else { throw Failure("--factor must be 1 or more", .usage) }
-        let chosen = try attacks?.split(separator: ",").map { word in
-            guard let attack = Attack.all.first(where: { $0.name == word }) else {
-                throw Failure("--attacks: there is no \"\(word)\"; --attacks list prints them", .usage)
-            }
-            return attack
-        }
-        let seed = seed ?? UInt64.random(in: 1...999_999_999)
-        let path = try newDirectory(seed)
-        ProcessSetup.raiseFileLimit()
-        let run = AbuseRun(
-            attacks: chosen ?? Attack.all, nodeCount: nodes, rate: rate, seconds: seconds,
-            attackerCompetes: busyMachine,
-            rule: .init(factor: factor), seed: seed, directory: path
-        ) { Console.out($0) }
-        guard try await run.run() else {
-            Console.out("data and logs of the failed runs are in \(path)")
-            throw ExitCode.failure
-        }
-        try? FileManager.default.removeItem(atPath: path)
     }
 }

@@ -1,5 +1,7 @@
-internal import NIOCore
-internal import RoostServer
+import NIOCore
+import RoostServer
+
+@testable import RoostLab
 
 extension Attack {
     static let watchers = Attack(

@@ -1,7 +1,9 @@
-internal import Foundation
-internal import RoostCLI
-internal import RoostClient
-internal import Synchronization
+import Foundation
+import RoostCLI
+import RoostClient
+import Synchronization
+
+@testable import RoostLab
 
 /// What an operator sees of the nodes, twice a second.
 final class NodeWatch: Sendable {
@@ -42,7 +44,7 @@ final class NodeWatch: Sendable {
     /// The share of the time in which a node's event loop runs during `body`, on average.
     func loopLoad(during body: () async throws -> Void) async rethrows -> Double {
         func spent() -> Double {
-            local.nodes.indices.compactMap(local.child).map { ProcessStats.loopSeconds($0.pid) }.reduce(0, +)
+            local.nodes.indices.compactMap(local.child).map { Self.loopSeconds($0.pid) }.reduce(0, +)
         }
         let (before, start): (Double, UInt64) = (spent(), BenchLoop.now)
         try await body()
@@ -68,6 +70,16 @@ final class NodeWatch: Sendable {
             figures.lateness = max(figures.lateness, Self.value("roost_core_loop_lag_worst_seconds", in: metrics) ?? 0)
             figures.deaths[node] = Int(Self.value("roost_deaths_total", in: metrics) ?? 0)
         }
+    }
+
+    /// The CPU time of the process's event loops.
+    private static func loopSeconds(_ pid: Int32) -> Double {
+        let threads: [String] = (try? FileManager.default.contentsOfDirectory(atPath: "/proc/\(pid)/task")) ?? []
+        func read(_ file: String) -> String {
+            (try? String(contentsOfFile: "/proc/\(pid)/task/\(file)", encoding: .utf8)) ?? ""
+        }
+        return threads.filter { read("\($0)/comm").hasPrefix("NIO-ELT") }
+            .compactMap { Double(read("\($0)/schedstat").prefix { $0 != " " }) }.reduce(0, +) / 1e9
     }
 
     /// Of a metric without labels.

@@ -1,7 +1,9 @@
-internal import RoostCLI
-internal import RoostClient
-internal import RoostCore
-internal import RoostServer
+import RoostCLI
+import RoostClient
+import RoostCore
+import RoostServer
+
+@testable import RoostLab
 
 extension Attack {
     /// Any request by or about the victim involves 600,000 members.

@@ -1,5 +1,7 @@
-internal import RoostCLI
-internal import RoostClient
+import RoostCLI
+import RoostClient
+
+@testable import RoostLab
 
 extension Attack {
     /// Large files strain disks and links, small ones the syncs. Four daily allowances outlast the default run.

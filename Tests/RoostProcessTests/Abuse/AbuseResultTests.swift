@@ -1,11 +1,10 @@
 import Testing
 
-@testable import RoostLab
-
 @Suite("Attacks and their judgement")
 struct AbuseResultTests {
     private let calm = AbuseResult(
-        attack: "none", alone: .init(p50: 3, p99: 10), attacked: .init(p50: 4, p99: 20), grownMegabytes: 256)
+        attack: "none", alone: .init(p50: 3, p99: 10), attacked: .init(p50: 4, p99: 20), grownMegabytes: 256,
+        outcome: "200 × 1")
 
     @Test func twiceAsLongIsAllowed() {
         #expect(calm.broken(AbuseRule()).isEmpty)
@@ -15,7 +14,7 @@ struct AbuseResultTests {
         let harms: [(String, (inout AbuseResult) -> Void)] = [
             ("p99", { $0.attacked.p99 = 20.1 }),
             ("event loop", { ($0.isJudgedByLoopShare, $0.attacked.loopLoad, $0.attacked.p99) = (true, 0.11, 99) }),
-            ("take place", { $0.hasTakenPlace = false }),
+            ("take place", { $0.outcome = "" }),
             ("dead", { $0.deaths = 1 }),
             ("grew", { $0.grownMegabytes = 257 }),
             ("operator", { $0.silences = 1 }),

@@ -1,4 +1,4 @@
-internal import NIOCore
+import NIOCore
 
 extension Attack {
     /// Each frame is parsed and answered with an error, and counts into no rate of messages.

@@ -1,20 +1,20 @@
-internal import RoostChat
-internal import RoostCore
+import RoostChat
+import RoostCore
 import RoostModel
-package import RoostNode
-internal import RoostServer
+import RoostNode
+import RoostServer
 import RoostStorage
 
 /// Made-up accounts for measurements. Each is a copy of `user-0`, with a device and with direct conversations with the
 /// five users before it and the five after it. The rows go straight into the tables, mostly in key order. They have no
 /// log entries, so they can be neither replicated nor rebuilt.
-package struct Population {
+struct Population {
     private static let neighbours = 5
     private let users: [UserID]
     private let template: AccountRecord
 
     /// Returns why it was not done, or nil.
-    package static func write(accounts: Int, config: ClusterConfig) -> String? {
+    static func write(accounts: Int, config: ClusterConfig) -> String? {
         guard accounts > 2 * neighbours else { return "--accounts must be more than \(2 * neighbours)" }
         guard let node = config.nodes.first, config.nodes.count == 1 else {
             return "the cluster must have exactly one node"

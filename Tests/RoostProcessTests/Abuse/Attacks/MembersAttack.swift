@@ -1,4 +1,6 @@
-internal import RoostServer
+import RoostServer
+
+@testable import RoostLab
 
 extension Attack {
     /// Each change is a log entry, and every member is notified of it.

@@ -1,4 +1,4 @@
-internal import RoostClient
+import RoostClient
 
 extension Attack {
     /// A password costs as much to refuse as to accept.

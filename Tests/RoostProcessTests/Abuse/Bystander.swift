@@ -1,10 +1,12 @@
-internal import Histogram
-internal import NIOCore
-internal import NIOPosix
-internal import RoostCLI
-internal import RoostClient
-internal import RoostModel
-internal import Synchronization
+import Histogram
+import NIOCore
+import NIOPosix
+import RoostCLI
+import RoostClient
+import RoostModel
+import Synchronization
+
+@testable import RoostLab
 
 /// An ordinary user with an ordinary app: logs in, connects, looks at lists, history and who is online, now and then. What one
 /// node refuses is asked of the next.

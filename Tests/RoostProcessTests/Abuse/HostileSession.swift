@@ -1,7 +1,7 @@
-internal import NIOCore
-internal import RoostClient
-internal import RoostModel
-internal import Synchronization
+import NIOCore
+import RoostClient
+import RoostModel
+import Synchronization
 
 /// A WebSocket that sends any frames and ignores the answers.
 final class HostileSession: WebSocketDelegate, Sendable {

@@ -1,4 +1,6 @@
-internal import RoostCLI
+import RoostCLI
+
+@testable import RoostLab
 
 /// The most that an attack may affect other users.
 struct AbuseRule: Sendable, Equatable {
@@ -39,8 +41,8 @@ struct AbuseResult: Sendable, Equatable {
     var failures: [String] = []
     /// Operator requests that nodes did not answer.
     var silences = 0
-    /// Whether any call or connection of the attacker has come to an end.
-    var hasTakenPlace: Bool = true
+    /// How the attacker's calls and connections have ended, such as `200 × 1204, 429 × 33`. It is empty if none has.
+    var outcome = ""
     var isJudgedByLoopShare: Bool = false
 
     var loopShare: Double { max(0, attacked.loopLoad - alone.loopLoad) }
@@ -60,8 +62,9 @@ struct AbuseResult: Sendable, Equatable {
                 "the p99 of other users' messages is \(number(attacked.p99)) ms, \(number(ratio)) times the normal value"
             )
         }
-        if !hasTakenPlace {
-            lines.append("the attack did not take place: use an idle machine, or pass --busy-machine")
+        if outcome.isEmpty {
+            lines.append(
+                "the attack did not take place: use an idle machine, because the attacker gets only spare time")
         }
         if deaths > 0 { lines.append("live nodes were declared dead \(deaths) times") }
         if grownMegabytes > rule.megabytes {

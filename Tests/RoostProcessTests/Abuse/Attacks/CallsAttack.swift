@@ -1,4 +1,6 @@
-internal import RoostCLI
+import RoostCLI
+
+@testable import RoostLab
 
 extension Attack {
     /// Ten seconds' worth may come at once.

@@ -1,4 +1,6 @@
-internal import RoostServer
+import RoostServer
+
+@testable import RoostLab
 
 extension Attack {
     /// Each call looks at all conversations of the caller, however little it returns.

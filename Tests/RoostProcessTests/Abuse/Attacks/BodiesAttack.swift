@@ -1,5 +1,7 @@
-internal import NIOCore
-internal import RoostCLI
+import NIOCore
+import RoostCLI
+
+@testable import RoostLab
 
 extension Attack {
     /// No account is needed for it.

@@ -1,6 +1,8 @@
-internal import RoostCLI
-internal import RoostClient
-internal import RoostServer
+import RoostCLI
+import RoostClient
+import RoostServer
+
+@testable import RoostLab
 
 extension Attack {
     /// A key that a node does not know may be new: it has to ask.

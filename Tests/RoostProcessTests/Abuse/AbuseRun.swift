@@ -1,8 +1,10 @@
-internal import Foundation
-internal import Histogram
-internal import RoostCLI
-internal import RoostClient
-internal import RoostModel
+import Foundation
+import Histogram
+import RoostCLI
+import RoostClient
+import RoostModel
+
+@testable import RoostLab
 
 /// Runs hostile accounts beside ordinary users. Each attack gets its own cluster, measured alternately with and without
 /// it, so that a busy machine affects both equally.
@@ -17,42 +19,21 @@ struct AbuseRun {
         (attack.name == Attack.logins.name ? "" : LocalCluster.cheapPasswords) + #","limits":{"limit_loopback":1}"#
     }
 
-    let attacks: [Attack]
-    let nodeCount: Int
     /// Messages a second, of all ordinary senders together.
     let rate: Double
     /// Of each turn without the attack, and of each with it.
     let seconds: Double
     /// Whether the attacker has the same priority as the nodes.
     let attackerCompetes: Bool
-    let rule: AbuseRule
-    let seed: UInt64
-    let directory: String
-    let say: @Sendable (String) -> Void
+    let rule = AbuseRule()
 
-    /// Returns true if no promise was broken. Keeps the directories of attacks that broke one.
-    func run() async throws -> Bool {
-        let names = attacks.map(\.name).joined(separator: ", ")
-        say("\(nodeCount) nodes, \(Int(rate)) messages/s from ordinary users; attacks: \(names)")
-        var results: [AbuseResult] = []
-        for attack in attacks {
-            say("\(attack.name): \(attack.summary)")
-            let result = try await suffer(attack)
-            for line in result.broken(rule) { say("  FAILED: \(line)") }
-            results.append(result)
-        }
-        say("\ntime until other users' messages were accepted, ms:")
-        AbuseResult.table(results, rule).forEach(say)
-        return results.allSatisfy { $0.broken(rule).isEmpty }
-    }
-
-    private func suffer(_ attack: Attack) async throws -> AbuseResult {
+    /// Runs the attack on three new nodes. Their directory is removed unless the rule was broken.
+    func suffer(_ attack: Attack, in directory: String) async throws -> AbuseResult {
         let nodes = try await TortureNodes.start(
-            directory: "\(directory)/\(attack.name)", nodes: nodeCount, settings: Self.settings(for: attack)
-        )
+            directory: directory, nodes: 3, settings: Self.settings(for: attack), program: RoostProgram.path())
         do {
             let load = BenchLoad(
-                settings: try await TortureRun.load(nodes.local, seed: seed, rate: rate))
+                settings: try await TortureRun.load(nodes.local, seed: .random(in: 1...999_999_999), rate: rate))
             let attacker = Attacker(
                 nodes: nodes.local.nodes, others: load.settings.users.compactMap { UserID($0.userID) },
                 competes: attackerCompetes)
@@ -106,8 +87,7 @@ struct AbuseRun {
                 calls.attacked.add(bystander.take())
                 try nodes.local.checkAlive()
             }
-            say("  \(attacker.outcome)")
-            result.hasTakenPlace = !attacker.outcome.isEmpty
+            result.outcome = attacker.outcome
             try await load.stopSending()
             _ = try await load.answered(within: Self.drainSeconds)
             let drained = try await load.drain(within: Self.drainSeconds)
@@ -138,5 +118,14 @@ extension AbuseResult {
         accepted = try await load.progress().accepted
         losses = try await load.faults()
         if !drained, losses.isEmpty { losses.append("some messages were not delivered in time") }
+    }
+}
+
+extension BenchLoad {
+    /// Of what was due in the phases of this name, the time until it was accepted.
+    fileprivate func acceptLatency(in name: String) async throws -> BenchReport.Latency {
+        var all = BenchPhase(name: name, from: 0)
+        for phase in try await outcome().phases where phase.name == name { all.add(phase) }
+        return BenchReport.Latency(all.accept)
     }
 }

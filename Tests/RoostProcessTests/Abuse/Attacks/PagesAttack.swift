@@ -1,5 +1,7 @@
-internal import NIOCore
-internal import RoostCLI
+import NIOCore
+import RoostCLI
+
+@testable import RoostLab
 
 extension Attack {
     /// The longest answers for which nobody needs a token.

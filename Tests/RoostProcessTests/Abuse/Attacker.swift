@@ -1,12 +1,14 @@
-internal import Foundation
-internal import NIOCore
-internal import NIOPosix
-internal import RoostCLI
-internal import RoostClient
-internal import RoostCore
-internal import RoostHTTP
-internal import RoostModel
-internal import Synchronization
+import Foundation
+import NIOCore
+import NIOPosix
+import RoostCLI
+import RoostClient
+import RoostCore
+import RoostHTTP
+import RoostModel
+import Synchronization
+
+@testable import RoostLab
 
 /// Tools for attacks: separate source addresses, HTTP calls and raw sockets.
 ///

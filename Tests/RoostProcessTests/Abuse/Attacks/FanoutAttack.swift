@@ -1,6 +1,8 @@
-internal import RoostCLI
-internal import RoostModel
-internal import RoostServer
+import RoostCLI
+import RoostModel
+import RoostServer
+
+@testable import RoostLab
 
 extension Attack {
     /// One message is 256 deliveries; each of them is acknowledged.
