@@ -2,8 +2,7 @@ internal import ArgumentParser
 internal import RoostCLI
 internal import RoostServer
 
-/// The options of `roost bench --phones`, which measures short visits of many users. A visit is a series of steps, such
-/// as connecting and listing conversations.
+/// The options of `roost bench --phones`, which measures short visits of many users.
 struct PhoneOptions: ParsableArguments {
     @Flag(help: "Short visits of many users, instead of a stream of messages.")
     var phones = false
@@ -11,35 +10,10 @@ struct PhoneOptions: ParsableArguments {
     var users: Int?
     @Option(help: "Direct conversations of each (default: 20, or with --compare 1).")
     var conversations: Int?
-    @Option(
-        help: """
-            What a visit consists of, separated by commas: connect, list, since, history, search, sync, presence, \
-            send (default: connect, list, history). With --compare each gets a row, and + joins steps in one row \
-            (default: all, connect+list+history and connect+since+history).
-            """)
-    var steps: String?
     @Option(help: "With --compare: the nodes of each cluster, separated by commas (default: 3,9).")
     var clusterSizes: String?
 
-    var isGiven: Bool { phones || users != nil || conversations != nil || steps != nil || clusterSizes != nil }
-
-    /// Returns the steps that `--steps` names, in the order in which a visit performs them, or nil without that option.
-    func namedSteps() throws -> [PhoneStep]? { try steps.map { try Self.steps(in: $0[...]) } }
-
-    /// Returns the steps of each row in the table that `--compare` prints.
-    func comparedVisits() throws -> [[PhoneStep]] {
-        guard let steps else { return PhoneStep.allCases.map { [$0] } + [PhoneStep.usual, PhoneStep.returning] }
-        return try steps.split(separator: ",", omittingEmptySubsequences: false).map(Self.steps(in:))
-    }
-
-    private static func steps(in text: Substring) throws -> [PhoneStep] {
-        let names: [Substring] = text.split(omittingEmptySubsequences: false) { $0 == "," || $0 == "+" }
-        if let unknown = names.first(where: { PhoneStep(rawValue: String($0)) == nil }) {
-            let known = PhoneStep.allCases.map(\.rawValue).joined(separator: ", ")
-            throw Failure("--steps: \"\(unknown)\" is none of \(known)", .usage)
-        }
-        return PhoneStep.allCases.filter { names.contains($0.rawValue[...]) }
-    }
+    var isGiven: Bool { phones || users != nil || conversations != nil || clusterSizes != nil }
 
     /// Returns the number of nodes in each cluster of a comparison, in ascending order.
     func sizes() throws -> [Int] {
@@ -63,7 +37,7 @@ struct PhoneOptions: ParsableArguments {
 
 extension BenchCommand {
     func runPhones(comparing programs: [String]?) async throws {
-        try require(phone.phones, "--users, --conversations, --steps and --cluster-sizes need --phones")
+        try require(phone.phones, "--users, --conversations and --cluster-sizes need --phones")
         try require(programs != nil || phone.clusterSizes == nil, "--cluster-sizes needs --compare")
         try require(
             pairs == nil && groups == 0 && idle == 0 && storm == nil && messages == nil && usersFile == nil
@@ -73,23 +47,18 @@ extension BenchCommand {
         try checkPace()
         try require(rate ?? 1 <= 100_000, "--rate must be at most 100000 visits a second")
         let book = try phone.book(isBrief: programs != nil)
-        let steps = try phone.namedSteps()
         ProcessSetup.raiseFileLimit()
         if let programs {
             let comparison = try PhoneComparison(
-                programs: programs, sizes: phone.sizes(), book: book, visits: phone.comparedVisits(), rate: rate ?? 40,
-                seconds: duration ?? 5)
+                programs: programs, sizes: phone.sizes(), book: book, rate: rate ?? 40, seconds: duration ?? 5)
             guard try await comparison.run() else { throw ExitCode.failure }
             return
         }
         let (addresses, names) = try cluster()
-        let processes = try processes(addresses, names)
+        let processes = processes(addresses, names)
         let report = try await Phones.with(book, on: addresses, admin: access) { phones in
-            let run = PhoneRun(phones: phones, processes: processes)
-            let duration = duration ?? 30
-            return try await run.measure(
-                steps ?? PhoneStep.usual, rate: rate ?? 100, warmup: warmup ?? 2, duration: duration,
-                drainTimeout: drainTimeout, idle: run.idle(after: PhoneRun.settling(forRunsOf: duration)))
+            try await PhoneRun(phones: phones, processes: processes).measure(
+                rate: rate ?? 100, warmup: warmup ?? 2, duration: duration ?? 30, drainTimeout: drainTimeout)
         }
         if json { Console.out(Console.json(report, isPretty: true)) } else { report.lines.forEach { Console.out($0) } }
         if !report.isClean { throw ExitCode.failure }

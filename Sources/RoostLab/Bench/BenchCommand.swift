@@ -13,22 +13,21 @@ struct BenchCommand: AsyncParsableCommand {
             Receivers measure the latency and look for messages that are lost, duplicated or out of order. The exit \
             code is 1 if there are any.
 
-            --compare needs no running cluster. It starts one for each program on free ports, runs five standard \
+            --compare needs no running cluster. It starts one for each program on free ports, runs two standard \
             loads twice, and prints a table. Ratios are relative to the first program. Of the other options, only \
             --duration applies (default: 8).
 
             --phones creates users with conversations, who come for short visits: --rate of them a second (default: \
-            100, for 30 s). It needs the admin port for a temporary API key. Without the step connect, sessions stay \
-            open. With the step since, a phone returns to one new message and lists what has changed; nodes before \
-            version 1.2 give it all pages of the list. Such a phone connects only once, so too few --users shorten \
-            the run. With --compare it measures single steps and whole visits, on 3 nodes and on 9 (default: 40 a \
-            second, for 5 s).
+            100, for 30 s). In a visit, a phone opens a session, lists its conversations and reads a page of messages. \
+            It needs the admin port for a temporary API key. With --compare it measures visits on 3 nodes and on 9 \
+            (default: 40 a second, for 5 s).
 
             --reading with many --pairs is the load that people make: receivers mark each message as read.
             --reacting shows what a message costs when everybody in its group reads it and reacts to it.
 
-            --storm connects that many idle sessions to one node and kills it (kill -9) while users chat on the \
-            others. It measures how long it takes until all sessions are back, and how much the chat slows down.
+            --storm connects that many idle sessions to the last node, which must run on this machine, and kills it \
+            (kill -9) while users chat on the others. It measures how long it takes until all sessions are back, and \
+            how much the chat slows down.
             """)
 
     @Option(help: "Nodes as http://host:port, separated by commas (default: the nodes in the cluster file).")
@@ -49,8 +48,6 @@ struct BenchCommand: AsyncParsableCommand {
     var idle = 0
     @Option(help: "Idle sessions of a reconnect storm. --duration is then the time before the node is killed.")
     var storm: Int?
-    @Option(help: "The node to kill for a storm (default: the last). It must run on this machine.")
-    var stormNode: String?
     @Option(help: "Size of a message's content in bytes.")
     var size = 256
     @Option(help: "Messages in flight per sender.")
@@ -67,12 +64,6 @@ struct BenchCommand: AsyncParsableCommand {
     var settle: Double = 0
     @Option(help: "Seconds to wait at the end for messages that are still on their way.")
     var drainTimeout = 30.0
-    @Option(help: "Servers for the senders: node ids of the file, or numbers from 1, separated by commas.")
-    var senderNodes: String?
-    @Option(help: "Servers for the receivers, in the same form.")
-    var receiverNodes: String?
-    @Option(help: "The servers' process ids, separated by commas (default: found by their ports).")
-    var serverPids: String?
     @Option(help: "File that keeps the accounts for the next run.")
     var usersFile: String?
     @Option(help: "Builds of roost to compare: their paths, separated by commas.")
@@ -120,8 +111,7 @@ struct BenchCommand: AsyncParsableCommand {
         let all = Array(addresses.indices)
         let plan = BenchPlan(
             pairs: pairs ?? (groups == 0 && idle == 0 ? 8 : 0), groups: groups, groupSize: groupSize, idle: idle,
-            senders: try pick("--sender-nodes", senderNodes, names, all),
-            receivers: try pick("--receiver-nodes", receiverNodes, names, all), idleServers: all)
+            senders: all, receivers: all, idleServers: all)
         let load = try await prepare(plan, addresses)
         let report = try await BenchRun(
             load: load, warmup: warmup ?? (messages == nil && settle == 0 ? 2 : 0),
@@ -134,18 +124,16 @@ struct BenchCommand: AsyncParsableCommand {
     }
 
     private func runStorm(_ sessions: Int) async throws {
-        let (addresses, names) = try cluster()
-        let all = Array(addresses.indices)
-        guard all.count > 1 else { throw Failure("--storm: another node is needed", .usage) }
-        let victim = try pick("--storm-node", stormNode ?? String(all.count), names, all)
-        guard victim.count == 1 else { throw Failure("--storm-node: one node", .usage) }
-        let others = all.filter { $0 != victim[0] }
-        guard ConfigFile.isLoopback(addresses[victim[0]].host),
-            let pid = ProcessStats.listener(port: addresses[victim[0]].port)
-        else { throw Failure("--storm-node: no process of this machine listens on \(addresses[victim[0]])", .usage) }
+        let addresses = try cluster().addresses
+        guard addresses.count > 1 else { throw Failure("--storm: another node is needed", .usage) }
+        let victim = addresses.count - 1
+        let others = Array(0..<victim)
+        guard ConfigFile.isLoopback(addresses[victim].host),
+            let pid = ProcessStats.listener(port: addresses[victim].port)
+        else { throw Failure("--storm: no process of this machine listens on \(addresses[victim])", .usage) }
         let plan = BenchPlan(
             pairs: pairs ?? (groups == 0 ? 20 : 0), groups: groups, groupSize: groupSize, idle: sessions,
-            senders: others, receivers: others, idleServers: victim, refuges: others)
+            senders: others, receivers: others, idleServers: [victim], refuges: others)
         let load = try await prepare(plan, addresses)
         let report = try await StormRun(
             load: load, warmup: warmup ?? 3, chatBefore: duration ?? 10, connectTimeout: 60 + Double(sessions) / 50,
@@ -180,17 +168,6 @@ struct BenchCommand: AsyncParsableCommand {
         try require((0...3_600).contains(drainTimeout), "--drain-timeout must be 0 to 3600")
     }
 
-    private func pick(_ option: String, _ text: String?, _ names: [String], _ all: [Int]) throws -> [Int] {
-        guard let text else { return all }
-        return try text.split(separator: ",").map { word in
-            if let index = names.firstIndex(of: String(word)) { return index }
-            guard let number = Int(word), (1...all.count).contains(number) else {
-                throw Failure("\(option): \"\(word)\" is neither a node nor a number from 1 to \(all.count)", .usage)
-            }
-            return number - 1
-        }
-    }
-
     private func prepare(_ plan: BenchPlan, _ addresses: [ServerAddress]) async throws -> BenchLoad {
         ProcessSetup.raiseFileLimit()
         let tls = addresses.contains(where: \.isSecure) ? try access.config.tls() ?? ClientTLS() : nil
@@ -206,14 +183,8 @@ struct BenchCommand: AsyncParsableCommand {
         return BenchLoad(settings: settings)
     }
 
-    func processes(_ addresses: [ServerAddress], _ names: [String]) throws -> [ProcessMeters.Server] {
-        if let serverPids {
-            return try serverPids.split(separator: ",").map { word in
-                guard let pid = Int32(word) else { throw Failure("--server-pids: \"\(word)\" is not a number", .usage) }
-                return ProcessMeters.Server(name: "process", pid: pid, port: nil)
-            }
-        }
-        return addresses.enumerated().compactMap { index, address in
+    func processes(_ addresses: [ServerAddress], _ names: [String]) -> [ProcessMeters.Server] {
+        addresses.enumerated().compactMap { index, address in
             guard ConfigFile.isLoopback(address.host), let pid = ProcessStats.listener(port: address.port) else {
                 return nil
             }

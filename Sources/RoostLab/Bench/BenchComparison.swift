@@ -8,9 +8,6 @@ struct BenchComparison {
     /// Each with its options for `roost bench`.
     private static let loads = [
         (name: "2,000 chats", options: people),
-        (name: "1,000/s", options: "--pairs 32 --rate 1000"),
-        (name: "32 pairs, window 1", options: "--pairs 32 --window 1"),
-        (name: "32 pairs, window 16", options: "--pairs 32 --window 16"),
         (name: "8 groups of 50", options: "--groups 8 --group-size 50 --window 4"),
     ]
     /// The load that people make.

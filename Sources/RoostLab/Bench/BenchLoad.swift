@@ -107,13 +107,6 @@ final class BenchLoad: Sendable {
         return faults
     }
 
-    /// Of what was due in the phases of this name, the time until it was accepted.
-    func acceptLatency(in name: String) async throws -> BenchReport.Latency {
-        var all = BenchPhase(name: name, from: 0)
-        for phase in try await outcome().phases where phase.name == name { all.add(phase) }
-        return BenchReport.Latency(all.accept)
-    }
-
     func outcome() async throws -> BenchOutcome {
         var outcome = BenchOutcome()
         for loop in loops { outcome.add(try await loop.eventLoop.submit { BenchOutcome(loop) }.get()) }

@@ -20,9 +20,6 @@ struct PhoneBook: Equatable {
     /// The number of users who visit. They are numbered from 0.
     let visitors: Int
     var accounts: Int { left + right }
-    /// The number of users, counted from user 0, who can come back to find a new message. The partners who write those
-    /// messages are not among them.
-    var returning: Int { left }
 
     /// Returns the user's partners. The user reads the history of the conversation with the first partner.
     func partners(of user: Int) -> [Int] {
@@ -33,25 +30,4 @@ struct PhoneBook: Equatable {
 
     /// Whether the user writes the history that they and their first partner read.
     func writesHistory(_ user: Int) -> Bool { user < left }
-}
-
-/// The steps of a phone's visit, in the order in which they are performed.
-enum PhoneStep: String, CaseIterable {
-    /// Opens a session and waits for the frame `caught_up`. The session is closed at the end of the visit.
-    case connect
-    case list
-    /// Lists the conversations that have changed since the phone's last list. The user's first partner has sent a
-    /// message meanwhile.
-    case since
-    case history
-    case search
-    case sync
-    /// Subscribes to the presence of the user's partners.
-    case presence
-    case send
-
-    static let usual: [PhoneStep] = [.connect, .list, .history]
-    static let returning: [PhoneStep] = [.connect, .since, .history]
-    var needsSession: Bool { self == .presence || self == .send }
-    var needsNewMessages: Bool { self == .since || self == .send }
 }

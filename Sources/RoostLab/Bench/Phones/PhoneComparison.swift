@@ -4,16 +4,8 @@ internal import RoostCLI
 internal import RoostClient
 
 /// Measures how much CPU time phones' short visits cost on clusters of several sizes, for one or more builds of
-/// `roost`. It prints a table with rows for each load, which is the steps of a visit and a rate.
+/// `roost`.
 struct PhoneComparison {
-    typealias Load = (steps: [PhoneStep], rate: Double)
-
-    /// The connections per second of an extra load, the "wave". Sessions that open at about the same time share the
-    /// leaders' checks that they still lead, so their cost differs and gets a row of its own.
-    private static let waveRate = 400.0
-    /// The most concurrent visits with the step `since`. A node that does not support `since` returns the whole list,
-    /// which can be so slow that visits at the usual rate would pile up.
-    private static let maxReturningAtOnce: Int = 4
     /// Settings for the clusters. With the defaults, background work would add to the CPU time of some row: compacting
     /// the log that the setup wrote, and the scrub, which checks all stored data.
     private static let settings: String =
@@ -24,40 +16,27 @@ struct PhoneComparison {
     /// The number of nodes in each cluster, in ascending order.
     let sizes: [Int]
     let book: PhoneBook
-    /// The steps of the visits in each row of the table.
-    let visits: [[PhoneStep]]
     let rate: Double
     let seconds: Double
 
-    /// The loads to measure. Loads that need new messages come last, because messages keep the nodes busy for a while.
-    var loads: [Load] {
-        // With fewer users than connections per second, the wave would run into each user's rate limits.
-        let hasWave = visits.contains([.connect]) && Double(book.visitors) >= Self.waveRate && rate < Self.waveRate
-        let all: [Load] = visits.map { ($0, rate) } + (hasWave ? [([.connect], Self.waveRate)] : [])
-        let writes: (Load) -> Bool = { $0.steps.contains(where: \.needsNewMessages) }
-        return all.filter { !writes($0) } + all.filter(writes)
-    }
-
     private static func partitions(ofNodes nodes: Int) -> Int { nodes <= 4 ? 32 : 128 }
 
-    /// Measures all loads and prints the table. Returns whether every run had visits, lost no message and saw no fault.
+    /// Measures all clusters and prints the table. Returns whether every run had visits, lost no message and saw no fault.
     func run() async throws -> Bool {
-        // The reports are indexed by program, then by cluster size, then by load.
-        var reports = programs.map { _ in [[PhoneReport]]() }
+        // The reports are indexed by program, and then by cluster size.
+        var reports = programs.map { _ in [PhoneReport]() }
         for nodes in sizes {
             for (index, program) in programs.enumerated() {
                 Console.write("\(nodes) nodes of \(program)\n", to: 2)
                 reports[index].append(try await measure(program, nodes: nodes))
             }
         }
-        var rows = figures("idle, for a second", reports.map { $0.map { $0.first?.idleCpuMsPerSecond } })
-        for (index, load) in loads.enumerated() {
-            let name = "\(load.steps.map(\.rawValue).joined(separator: "+")), \(BenchReport.number(load.rate, 0))/s"
-            rows += figures(name, reports.map { $0.map { $0[index].cpuMsPerVisit } })
-        }
+        let rows =
+            figures("idle, for a second", reports.map { $0.map(\.idleCpuMsPerSecond) })
+            + figures("a visit", reports.map { $0.map(\.cpuMsPerVisit) })
         Console.out("\(book.visitors) users with \(book.conversations) conversations each; all nodes, without idle CPU")
         for line in Console.table(head, rows) { Console.out(line) }
-        let all = reports.joined().joined()
+        let all = reports.joined()
         for report in all where !report.isClean || report.failed > 0 { report.lines.forEach { Console.out($0) } }
         return all.allSatisfy(\.isClean)
     }
@@ -68,7 +47,7 @@ struct PhoneComparison {
         return ["ms of CPU", "program"] + shapes + ratios
     }
 
-    /// Returns the table's rows for one load, one row per program.
+    /// Returns the table's rows for one figure, one row per program.
     /// - Parameter cpu: milliseconds of CPU time, indexed by program and then by cluster size.
     func figures(_ name: String, _ cpu: [[Double?]]) -> [[String]] {
         let cpu = cpu.map { $0.map { $0 ?? .nan } }
@@ -79,7 +58,7 @@ struct PhoneComparison {
         }
     }
 
-    private func measure(_ program: String, nodes: Int) async throws -> [PhoneReport] {
+    private func measure(_ program: String, nodes: Int) async throws -> PhoneReport {
         let cluster = try LocalCluster(
             name: "bench", directory: "\(NSTemporaryDirectory())/roost-bench-\(UUID())", program: program, nodes: nodes,
             settings: #","partitions":\#(Self.partitions(ofNodes: nodes)),\#(Self.settings)"#)
@@ -91,17 +70,8 @@ struct PhoneComparison {
         }
         let admin = try AdminAccess.parse(["--config", cluster.configPath])
         return try await Phones.with(book, on: servers, admin: admin) { phones in
-            let run = PhoneRun(phones: phones, processes: processes)
-            let idle = try await run.idle(after: PhoneRun.settling(forRunsOf: seconds))
-            var reports: [PhoneReport] = []
-            for load in loads {
-                var run = run
-                if load.steps.contains(.since) { run.maxAtOnce = Self.maxReturningAtOnce }
-                reports.append(
-                    try await run.measure(
-                        load.steps, rate: load.rate, warmup: 1, duration: seconds, drainTimeout: 30, idle: idle))
-            }
-            return reports
+            try await PhoneRun(phones: phones, processes: processes)
+                .measure(rate: rate, warmup: 1, duration: seconds, drainTimeout: 30)
         }
     }
 }

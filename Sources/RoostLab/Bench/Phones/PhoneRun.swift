@@ -13,16 +13,12 @@ struct PhoneRun {
         var lastError: String?
     }
 
-    /// The seconds to wait until the servers have finished the work of opening all sessions.
-    private static let settlingOfSessions = 4.0
-    /// The seconds to wait after a few messages, until they are indexed and their partitions have become idle.
-    private static let settlingOfMessages: Double = 7
+    /// The most visits that run at once. If the servers are too slow for this limit, the rate falls.
+    private static let maxAtOnce = 1_024
 
-    var phones: Phones
+    let phones: Phones
     /// The processes of the servers that run on this machine. Only their CPU time can be measured.
     let processes: [ProcessMeters.Server]
-    /// The most visits that run at once. If the servers are too slow for this limit, the rate falls.
-    var maxAtOnce: Int = 1_024
 
     /// Runs `body`. Returns the CPU seconds per second that the servers used meanwhile, and the seconds that `body`
     /// took.
@@ -39,7 +35,7 @@ struct PhoneRun {
     /// Returns what the servers use when idle, in CPU seconds per second. Leftover work, such as indexing and
     /// compaction, comes in waves that fade out. So this method waits for `pause` seconds, and then until the figure
     /// stops falling.
-    func idle(after pause: Double) async throws -> Double {
+    private func idle(after pause: Double) async throws -> Double {
         guard !processes.isEmpty else { return 0 }
         Console.progress("measuring idle servers")
         try await Task.sleep(for: .seconds(pause))
@@ -52,33 +48,17 @@ struct PhoneRun {
         return former
     }
 
-    /// Returns the seconds to wait until the servers have finished the work of the setup. A run of a second or two is
-    /// too imprecise to be worth a long wait.
-    static func settling(forRunsOf seconds: Double) -> Double { min(25, seconds * seconds) }
-
-    /// - Parameter idle: the result of `idle(after:)`.
-    func measure(
-        _ steps: [PhoneStep], rate: Double, warmup: Double, duration: Double, drainTimeout: Double, idle: Double
-    ) async throws -> PhoneReport {
-        let turns = PhoneTurns(phones.book, steps, rate: rate, warmupSeconds: warmup, seconds: duration)
-        let first: Int = .random(in: 0..<turns.users)
-        var run = self
-        if steps.contains(.since) {
-            run.phones = try await phones.leave(as: turns.visitors(from: first))
-            if !processes.isEmpty { try await Task.sleep(for: .seconds(Self.settlingOfMessages)) }
-        }
-        let keepsSessions = steps.contains(where: \.needsSession) && !steps.contains(.connect)
-        let kept = keepsSessions ? try await phones.connectAll() : []
-        defer { for session in kept { session.close() } }
-        // Open sessions add to what the servers use when idle.
-        let idle = kept.isEmpty ? idle : try await self.idle(after: Self.settlingOfSessions)
+    func measure(rate: Double, warmup: Double, duration: Double, drainTimeout: Double) async throws -> PhoneReport {
+        // A run of a second or two is too imprecise to be worth a long wait for the work of the setup to end.
+        let idle = try await idle(after: min(25, duration * duration))
+        let first = Int.random(in: 0..<phones.book.visitors)
+        let warmupVisits = Int(rate * warmup)
 
         Console.progress("visiting")
-        _ = try await run.visit(steps, from: first, of: turns.users, rate: rate, total: turns.warmup, kept)
+        _ = try await visit(from: first, rate: rate, total: warmupVisits)
         var visits = Visits()
         let (cpu, seconds) = try await metered {
-            visits = try await run.visit(
-                steps, from: first + turns.warmup, of: turns.users, rate: rate, total: turns.measured, kept)
+            visits = try await visit(from: first + warmupVisits, rate: rate, total: Int(rate * duration))
         }
         try await phones.deliver(within: drainTimeout)
         Console.progress("")
@@ -89,7 +69,7 @@ struct PhoneRun {
         let messages = phones.ledger.counts
         let isMetered = !processes.isEmpty && count > 0
         return PhoneReport(
-            users: phones.book.visitors, conversations: phones.book.conversations, steps: steps.map(\.rawValue),
+            users: phones.book.visitors, conversations: phones.book.conversations,
             visits: count, visitsPerSecond: BenchReport.rounded(Double(count) / seconds), failed: visits.failed,
             lastError: visits.lastError, visitMs: .init(durations), accepted: messages.accepted, lost: messages.owed,
             faults: phones.ledger.faults, idleCpuMsPerSecond: isMetered ? BenchReport.rounded(idle * 1e3) : nil,
@@ -99,12 +79,11 @@ struct PhoneRun {
 
     /// Performs `total` visits, for which the users take turns, beginning with `first`. Each user belongs to one lane
     /// (a concurrent task), so that two visits of the same user never overlap.
-    private func visit(
-        _ steps: [PhoneStep], from first: Int, of users: Int, rate: Double, total: Int, _ kept: [PhoneSession]
-    ) async throws -> Visits {
+    private func visit(from first: Int, rate: Double, total: Int) async throws -> Visits {
         let phones = phones
+        let users = phones.book.visitors
         let start = BenchLoop.now
-        let lanes = min(users, maxAtOnce)
+        let lanes = min(users, Self.maxAtOnce)
         let end = start + UInt64(Double(total) / rate * 1e9)
         let parts = try await concurrently(0..<lanes, width: lanes) { lane in
             var visits = Visits()
@@ -118,7 +97,7 @@ struct PhoneRun {
                 guard now < end else { break }
                 if due > now { try await Task.sleep(for: .nanoseconds(due - now)) }
                 do {
-                    try await phones.visit(as: user, steps, kept: kept.isEmpty ? nil : kept[user])
+                    try await phones.visit(as: user)
                     visits.durations.append((max(due, BenchLoop.now) - due) / 1_000)
                 } catch {
                     visits.failed += 1
@@ -138,7 +117,6 @@ struct PhoneRun {
 struct PhoneReport: Encodable {
     var users: Int
     var conversations: Int
-    var steps: [String]
     var visits: Int
     var visitsPerSecond: Double
     /// The number of visits that were refused or got no response.
@@ -155,7 +133,7 @@ struct PhoneReport: Encodable {
     var cpuMsPerVisit: Double?
 
     private enum CodingKeys: String, CodingKey {
-        case users, conversations, steps, visits, failed, accepted, lost, faults
+        case users, conversations, visits, failed, accepted, lost, faults
         case visitsPerSecond = "visits_per_second", lastError = "last_error", visitMs = "visit_ms"
         case idleCpuMsPerSecond = "idle_cpu_ms_per_second", cpuMsPerSecond = "cpu_ms_per_second"
         case cpuMsPerVisit = "cpu_ms_per_visit"
@@ -166,7 +144,6 @@ struct PhoneReport: Encodable {
     var lines: [String] {
         var lines = [
             "users           \(users), with \(conversations) conversations each",
-            "a visit         \(steps.joined(separator: ", "))",
             "visits          \(BenchReport.number(visitsPerSecond, 0)) a second (\(visits), and \(failed) failed)", "",
         ]
         lines += Console.table(["ms", "p50", "p90", "p99", "p99.9", "max"], [["a visit"] + visitMs.cells(decimals: 1)])

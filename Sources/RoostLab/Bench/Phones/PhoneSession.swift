@@ -98,7 +98,7 @@ final class PhoneSession: WebSocketDelegate, Sendable {
         acknowledge()
         for frame in frames {
             switch frame {
-            case .caughtUp, .accepted, .subscribed, .error: responses.continuation.yield(frame)
+            case .caughtUp, .accepted, .error: responses.continuation.yield(frame)
             default: break
             }
         }

@@ -11,7 +11,8 @@ internal import RoostServer
 struct Phones: Sendable {
     /// The number of messages in a page of history.
     private static let page = 30
-    private static let listed = PhoneList.pageSize
+    /// The number of conversations in a page of the list.
+    private static let listed = 50
     private static let attempts = 12
     /// The number of phones that are set up concurrently.
     static let width = 96
@@ -23,11 +24,6 @@ struct Phones: Sendable {
     private let tokens: [AccessToken]
     /// Each user's conversation with their first partner, indexed by user.
     private var histories: [ConversationID?] = []
-    /// For each user who will come back, the token with which their next list of conversations asks only for changes. A
-    /// user has none if the nodes do not support that.
-    private var states: [Int: String] = [:]
-    /// The time at which the setup ended, in seconds since 1970.
-    private var preparedAt = 0.0
     private let tls: ClientTLS?
 
     /// Creates new accounts, writes in all their conversations, and then runs `body`. The accounts are made with a
@@ -45,7 +41,6 @@ struct Phones: Sendable {
                 try await phones.greet(as: $0)
             }
             try await phones.deliver(within: 600)
-            phones.preparedAt = Date().timeIntervalSince1970
             return try await body(phones)
         }
     }
@@ -103,7 +98,7 @@ struct Phones: Sendable {
         return (MessageID(ClientIDs.uuid()), receiver, content)
     }
 
-    /// Writes to every partner, who may then see the user's presence. Returns the conversation with the first.
+    /// Writes to every partner. Returns the conversation with the first.
     private func greet(as user: Int) async throws -> ConversationID? {
         if user % 100 == 0 { Console.progress("writing for \(user) of \(book.accounts) accounts") }
         let partners = book.partners(of: user)
@@ -129,7 +124,7 @@ struct Phones: Sendable {
     }
 
     private func send(
-        _ letters: [Letter], in session: PhoneSession, accepted: (Letter, ConversationID) -> Void = { _, _ in }
+        _ letters: [Letter], in session: PhoneSession, accepted: (Letter, ConversationID) -> Void
     ) async throws {
         let frames = letters.map {
             let content = ByteBuffer(string: $0.content)
@@ -167,70 +162,17 @@ struct Phones: Sendable {
         try await PhoneSession(tokens[user], at: (client ?? anyClient).servers[0], tls: tls, ledger: ledger)
     }
 
-    /// Opens a session for each visiting user. The caller must close the sessions.
-    func connectAll() async throws -> [PhoneSession] {
-        try await concurrently(0..<book.visitors, width: Self.width) { user in
-            try await Self.again { try await connect(user) }
-        }
-    }
-
-    private func list(of user: Int, by client: RoostClient) -> PhoneList {
-        let token = tokens[user].token
-        return PhoneList { try await Self.body(of: client.call("GET", $0, token: token)) }
-    }
-
-    /// Prepares the step `since`, which lists only changed conversations. Each user fetches the token for their current
-    /// list, and then their first partner writes to them.
-    func leave(as users: [Int]) async throws -> Phones {
-        Console.progress("writing to \(users.count) absent phones")
-        let noted: [String?] = try await concurrently(users) { user in
-            try await Self.again { try await list(of: user, by: anyClient).state() }
-        }
-        let receivers = Dictionary(grouping: users) { book.partners(of: $0)[0] }
-        _ = try await concurrently(receivers) { try await write(as: $0.key, to: $0.value) }
-        var phones = self
-        phones.states = Dictionary(uniqueKeysWithValues: zip(users, noted)).compactMapValues { $0 }
-        return phones
-    }
-
-    /// Performs the steps of one short visit as the given user.
-    /// - Parameter kept: a session of the user that stays open, for steps that need a session but do not include
-    ///   `connect`.
-    func visit(as user: Int, _ steps: [PhoneStep], kept: PhoneSession?) async throws {
+    /// Opens a session as the user, lists their conversations, and reads a page of messages.
+    func visit(as user: Int) async throws {
         let client = anyClient
         let token = tokens[user].token
-        let partners = book.partners(of: user)
-        var opened: PhoneSession?
-        defer { opened?.close() }
-        for step in steps {
-            switch step {
-            case .connect: opened = try await connect(user, by: client)
-            case .list:
-                let found = try await client.conversations(limit: Self.listed, token: token).conversations.count
-                expect(found, min(partners.count, Self.listed), "conversations in the list of", user)
-            case .since:
-                guard let changed = histories[user] else { continue }
-                if let fault = try await list(of: user, by: client).refresh(since: states[user], expecting: changed) {
-                    ledger.broke("the list of \(tokens[user].userID) \(fault)")
-                }
-            case .history:
-                guard let conversation = histories[user] else { continue }
-                let found = try await client.history(of: conversation, size: Self.page, token: token).count
-                expect(found, Self.page, "messages in the history of", user)
-            case .search: _ = try await client.search("station", token: token)
-            case .sync: _ = try await client.sync(user: tokens[user].userID, since: preparedAt, token: token)
-            case .presence:
-                let watched = partners.prefix(Self.listed).map { tokens[$0].userID }
-                try await (opened ?? kept)?.ask([ClientSubscription(users: watched).text]) { frame in
-                    guard case .subscribed(let response) = frame else { return false }
-                    expect(watched.count - response.refused.count, watched.count, "partners are visible to", user)
-                    return true
-                }
-            case .send:
-                guard let session = opened ?? kept, let partner = partners.randomElement() else { continue }
-                try await send([Self.letter(to: partner)], in: session)
-            }
-        }
+        let session = try await connect(user, by: client)
+        defer { session.close() }
+        let listed = try await client.conversations(limit: Self.listed, token: token).conversations.count
+        expect(listed, min(book.partners(of: user).count, Self.listed), "conversations in the list of", user)
+        guard let conversation = histories[user] else { return }
+        let read = try await client.history(of: conversation, size: Self.page, token: token).count
+        expect(read, Self.page, "messages in the history of", user)
     }
 
     private func expect(_ found: Int, _ wanted: Int, _ what: String, _ user: Int) {
