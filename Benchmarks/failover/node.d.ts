@@ -3,7 +3,7 @@
 declare module 'node:*'
 
 declare module 'node:net' {
-  export interface Socket extends AsyncIterable<Uint8Array & { includes(text: string): boolean }> {
+  export interface Socket extends AsyncIterable<Uint8Array> {
     on(event: string, listener: (bytes: Uint8Array) => void): Socket
     write(bytes: Uint8Array | string): void
     end(): void

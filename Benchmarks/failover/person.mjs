@@ -2,19 +2,19 @@
 
 import process from 'node:process'
 import { createInterface } from 'node:readline'
+import { environment } from '../../Clients/JavaScript/client/environment.js'
+import { Roost } from '../../Clients/JavaScript/client/roost.js'
 
-const [checkout, username, password, conversation, ...nodes] = process.argv.slice(2)
-const { Roost } = await import(`${checkout}/Clients/JavaScript/client/roost.js`)
-const { environment } = await import(`${checkout}/Clients/JavaScript/client/environment.js`)
+const [username, password, conversation, ...nodes] = process.argv.slice(2)
 
 const roost = new Roost({ nodes }, { ...environment(), isVisible: () => true })
-roost.on('status', () => roost.status === 'online' && console.log('connected to a node', roost.limited ? 'limited' : ''))
+roost.on('status', () => roost.status === 'online' && console.log('connected to a node'))
 roost.on('message', (/** @type {{ text: string }} */ { text }) => console.log(text))
 await roost.login(username, password)
 await roost.connect()
 const chat = await roost.open(conversation)
 console.log('has loaded')
-roost.conversations().subscribe((/** @type {{ items: object[] }} */ { items }) => console.log('has loaded', items.length))
+roost.conversations().subscribe(() => {})
 for await (const line of createInterface(process.stdin)) {
   if (line.startsWith('/search')) chat.pinned().then(() => console.log('needle'), console.log)
   else chat.send(line)

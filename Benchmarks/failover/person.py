@@ -11,7 +11,7 @@ async def listen(roost: Roost) -> None:
         if isinstance(event, Message):
             print(event.text, flush=True)
         elif event == StatusChanged("online"):
-            print("connected to a node", "limited" if getattr(roost, "limited", False) else "", flush=True)
+            print("connected to a node", flush=True)
 
 
 async def search(roost: Roost) -> None:

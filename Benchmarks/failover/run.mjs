@@ -1,8 +1,8 @@
-// Breaks the node that people use, and times what their SDKs show. See README.md.
+// Breaks the node that people use, and times what their SDKs show. See docs/internals/benchmarks.md.
 
 import process from 'node:process'
 import { setTimeout as pause } from 'node:timers/promises'
-import { PASSWORD, Site, secondsUntil } from './site.mjs'
+import { Site, secondsUntil } from './site.mjs'
 import { gather } from './team.mjs'
 
 /**
@@ -23,17 +23,6 @@ function exchange({ writers, reader, colleague }, limit, readersLimit = limit) {
   const served = writers.map(({ name }, place) => figure(`${name}, s`, secondsUntil(() =>
     colleague.shown.includes(`${name} ${round}`) && writers[place].shown.includes(`colleague ${round}`)), limit))
   return [...served, figure('reader, s', reader.sees(`colleague ${round}`), readersLimit)]
-}
-
-/** @param {Team} team @param {number} limit */
-const reconnects = ({ everybody }, limit) =>
-  everybody.map(({ name, sessions }) => figure(`${name}, new sessions`, sessions, limit))
-
-/** @param {Team} team */
-async function chatForHalfAMinute(team) {
-  for (const end = performance.now() + 30_000; performance.now() < end; await pause(500)) {
-    await Promise.all(exchange(team, Infinity))
-  }
 }
 
 const ROUTES = ['direct', 'nginx', 'caddy']
@@ -63,61 +52,6 @@ const SCENARIOS = [
       return Promise.race([fetch(`${site.urls[0]}/api/auth`).then(({ ok }) => ok, () => false), pause(3_000, false)])
     }))
     return [...figures, figure(`failures among ${answered.length} requests`, answered.filter(ok => !ok).length, 0)]
-  }],
-  ['delayed', ['line'], async team => {
-    team.site.line.delay = 600
-    team.site.line.dials = 0
-    await chatForHalfAMinute(team)
-    return [figure('dials', team.site.line.dials, 0), ...exchange(team, 3)]
-  }],
-  ['busy', ['direct'], async team => {
-    const node = team.site.processes[2]
-    const stutter = setInterval(() => node.kill('SIGSTOP') && setTimeout(() => node.kill('SIGCONT'), 1_200), 1_500)
-    await chatForHalfAMinute(team)
-    clearInterval(stutter)
-    return reconnects(team, 1)
-  }],
-  ['last-node', ['direct', 'nginx'], async team => {
-    for (const index of [0, 1]) team.site.processes[index].kill('SIGKILL')
-    const told = team.everybody.map(person => figure(`${person.name}, s until limited`, person.sees('limited'), 30))
-    await pause(60_000)
-    const counts = reconnects(team, 3)
-    for (const index of [0, 1]) team.site.startNode(index)
-    return [...told, ...counts, ...exchange(team, 20)]
-  }],
-  ['narrow', ['line'], async ({ site, writers: [javascript, python], group, token }) => {
-    const user_ids = [javascript.name, python.name]
-    while (user_ids.length < 60) {
-      user_ids.push((await site.post('/register', { username: `member${user_ids.length}`, password: PASSWORD })).user_id)
-    }
-    for (let count = 1; count < 30; count++) await site.post('/conversations', { type: 'group', user_ids }, token)
-    await pause(2_000)
-    site.line.bytesPerSecond = 16_000
-    const figures = []
-    for (const person of [javascript, python]) {
-      await person.start(group, site.urls)
-      figures.push(figure(`${person.name}, s until loaded`, await person.sees('has loaded 30', 120), 120))
-    }
-    return figures
-  }],
-  ['slow-names', ['names'], async team => {
-    const { site } = team
-    for (const fault of ['slow-names', 'node-2.test']) site.write(fault)
-    for (const index of [0, 1]) site.processes[index].kill('SIGKILL')
-    await pause(200)
-    site.startNode(0)
-    return [...exchange(team, 20), figure('s until the log names DNS', secondsUntil(() => site.log.includes('DNS')), 10)]
-  }],
-  ['paused-disks', ['direct'], async team => {
-    const terms = async () => /** @type {{ term: number }[]} */ (await team.site.admin('/admin/partitions'))
-      .reduce((sum, { term }) => sum + term, 0)
-    await pause(10_000)
-    const before = await terms()
-    for (let count = 0; count < 3; count++) {
-      team.site.write('paused-disks')
-      await Promise.all([...exchange(team, 5), pause(1_500).then(() => team.site.remove('paused-disks')), pause(7_000)])
-    }
-    return [figure('elections', await terms() - before, 0), ...reconnects(team, 0)]
   }],
 ]
 

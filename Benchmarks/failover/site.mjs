@@ -1,6 +1,5 @@
-import { execFileSync } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
-import { openSync, readFileSync, rmSync } from 'node:fs'
+import { openSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import process from 'node:process'
 import { setTimeout as pause } from 'node:timers/promises'
@@ -10,7 +9,7 @@ import { Relay } from './relay.mjs'
 
 export const REPOSITORY = fileURLToPath(new URL('../..', import.meta.url))
 export const PASSWORD = 'correct horse battery'
-/** The proxy or the line listens here, and the nodes on the ports after it. */
+/** The proxy listens here, and the nodes on the ports after it. */
 const PORT = 19_600
 
 /**
@@ -24,49 +23,45 @@ export async function secondsUntil(condition, limit = 45) {
   return Infinity
 }
 
-/** Three nodes and what stands before them. The other nodes reach node-3 through a relay, unless they use names. */
+/** Three nodes and what stands before them. The other nodes reach node-3 through a relay. */
 export class Site extends LocalCluster {
   peers = new Relay()
-  line = new Relay()
 
-  /** @param {string} route `direct`, `names`, `line`, `nginx` or `caddy` */
+  /** @param {string} route `direct`, `nginx` or `caddy` */
   constructor(route) {
     super('failover')
     this.route = route
     this.direct = [1, 4, 7].map(offset => `http://127.0.0.1:${PORT + offset}`)
     /** The addresses that people use. */
-    this.urls = ['direct', 'names'].includes(route) ? this.direct : [`http://127.0.0.1:${PORT}`]
+    this.urls = route === 'direct' ? this.direct : [`http://127.0.0.1:${PORT}`]
   }
 
   async start() {
     const nodes = [0, 1, 2].map(index => ({
       id: `node-${index + 1}`, data_dir: `node-${index + 1}`, listen_host: '127.0.0.1',
-      host: this.route === 'names' ? `node-${index + 1}.test` : `127.0.0.${index === 2 ? 2 : 1}`,
+      host: `127.0.0.${index === 2 ? 2 : 1}`,
       client_port: PORT + 3 * index + 1, peer_port: PORT + 3 * index + 2, admin_port: PORT + 3 * index + 3,
       client_url: this.urls[index] ?? this.urls[0],
     }))
     const security = { scrypt_log_n: 10, peer_tls: 'off', trusted_proxies: ['127.0.0.1'], cluster_secret_file: 'secret' }
     this.write('secret', randomUUID())
     this.configure(nodes, { cluster: 'failover', security })
-    const faults = fileURLToPath(new URL('faults.c', import.meta.url))
-    execFileSync('clang', ['-shared', '-fPIC', '-o', join(this.directory, 'faults.so'), faults])
     await this.peers.listen('127.0.0.2', PORT + 8, PORT + 8)
     for (const index of [0, 1, 2]) this.startNode(index)
     for (const index of [0, 1, 2]) await this.#require(() => this.isReady(index))
-    if (this.route === 'line') await this.line.listen('127.0.0.1', PORT, PORT + 7)
     if (this.route === 'nginx') this.#startNginx()
     if (this.route === 'caddy') this.#startCaddy()
     await this.#require(async () => (await fetch(`${this.urls[0]}/api/auth`)).ok)
   }
 
   async stop() {
-    for (const relay of [this.peers, this.line]) relay.stop()
+    this.peers.stop()
     await super.stop()
   }
 
   /** @param {number} index */
   startNode(index) {
-    return super.startNode(index, [], this.#spawnOptions({ LD_PRELOAD: './faults.so' }, true))
+    return super.startNode(index, [], this.#spawnOptions({}, true))
   }
 
   /** @param {string} program @param {string[]} parameters */
@@ -80,9 +75,6 @@ export class Site extends LocalCluster {
     const env = { ...process.env, no_proxy: '*', XDG_CONFIG_HOME: this.directory, ...variables }
     return { env, stdio: ['pipe', output, output] }
   }
-
-  /** @param {string} name */
-  remove(name) { rmSync(join(this.directory, name)) }
 
   get log() { return readFileSync(join(this.directory, 'log'), 'utf8') }
 

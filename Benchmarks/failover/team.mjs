@@ -4,9 +4,6 @@ import process from 'node:process'
 import { binary } from '../../Clients/JavaScript/test/support/cluster.js'
 import { PASSWORD, REPOSITORY, secondsUntil } from './site.mjs'
 
-/** The clients may come from the checkout of an earlier release, which must be built. */
-const CHECKOUT = process.env.ROOST_CLIENTS ?? REPOSITORY
-const TERMINAL = process.env.ROOST_CLIENTS ? join(CHECKOUT, '.build/release/roost') : binary
 const HERE = join(REPOSITORY, 'Benchmarks/failover')
 
 /** Somebody whose SDK runs in a process of its own. The Swift SDK runs in the terminal client. */
@@ -22,8 +19,6 @@ export class Person {
     this.sdk = sdk
     this.name = name
   }
-
-  get sessions() { return this.shown.split('connected to').length - 1 }
 
   /** @param {string} line */
   type(line) { this.#process?.stdin?.write(`${line}\n`) }
@@ -59,12 +54,12 @@ export class Person {
   /** @param {string} group @param {string[]} urls */
   async #spawn(group, urls) {
     const [{ site, name }, given] = [this, [this.name, PASSWORD, group, ...urls]]
-    if (this.sdk === 'javascript') return site.spawn(process.execPath, [join(HERE, 'person.mjs'), CHECKOUT, ...given])
-    const PYTHONPATH = join(CHECKOUT, 'Clients/Python')
+    if (this.sdk === 'javascript') return site.spawn(process.execPath, [join(HERE, 'person.mjs'), ...given])
+    const PYTHONPATH = join(REPOSITORY, 'Clients/Python')
     if (this.sdk === 'python') return site.spawn('python3', [join(HERE, 'person.py'), ...given], { PYTHONPATH })
     const servers = urls.flatMap(url => ['--server', url])
-    await once(site.spawn(TERMINAL, ['login', '--username', name, '--password', PASSWORD, ...servers]), 'exit')
-    return site.spawn(TERMINAL, ['ws', '--user', name, '--conversation', group, ...servers])
+    await once(site.spawn(binary, ['login', '--username', name, '--password', PASSWORD, ...servers]), 'exit')
+    return site.spawn(binary, ['ws', '--user', name, '--conversation', group, ...servers])
   }
 }
 
@@ -86,5 +81,5 @@ export async function gather(site) {
     await person.sees('needle')
     person.shown = ''
   }
-  return { site, writers, reader, everybody, colleague, group, token }
+  return { site, writers, reader, colleague }
 }
