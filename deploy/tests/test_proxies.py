@@ -3,11 +3,11 @@ import json
 import re
 import socket
 import ssl
-import struct
 import uuid
 from urllib.parse import urljoin
 
 from support import PATIENCE, ROOST, DeployTest, needs
+from websockets.sync.client import connect
 
 HOST = "chat.example.com"
 
@@ -105,32 +105,25 @@ class ProxyTests(DeployTest):
             self.fetch("GET", address.removeprefix(self.url))
 
     def check_session(self, token, chat):
-        connection = self.connect()
-        connection.sendall((
-            f"GET {self.path}/api/ws/me?device_id=phone HTTP/1.1\r\nHost: {HOST}\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
-            f"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: {'A' * 22}==\r\n"
-            f"Sec-WebSocket-Protocol: roost.v1, {token}\r\n\r\n").encode())
-        stream = self.enterContext(connection.makefile("rb"))
-        self.assertIn(b" 101 ", stream.readline())
-        self.assertEqual(http.client.parse_headers(stream)["Sec-WebSocket-Protocol"], "roost.v1")
+        url = f"wss://{HOST}{self.path}/api/ws/me?device_id=phone"
+        session = self.enterContext(connect(
+            url, sock=self.dial(), ssl=self.tls, subprotocols=["roost.v1", token], open_timeout=PATIENCE))
+        self.assertEqual(session.subprotocol, "roost.v1")
 
         def next_frame():
-            _, length = stream.read(2)
-            if length == 126:
-                length = int.from_bytes(stream.read(2))
-            return json.loads(stream.read(length))
+            return json.loads(session.recv(PATIENCE))
 
         self.assertEqual(next_frame()["nodes"], [self.url])
         self.assertEqual(next_frame()["op"], "caught_up")
         send = {"op": "send", "id": str(uuid.uuid4()), "conversation_id": chat, "type": "text", "content": "a" * 50000}
-        text = json.dumps(send).encode()
-        # A text frame with a 16-bit length and a mask of zeros.
-        connection.sendall(struct.pack("!BBHI", 0x81, 0x80 | 126, len(text), 0) + text)
+        session.send(json.dumps(send))
         self.assertEqual(next_frame()["op"], "accepted")
 
+    def dial(self, source="127.0.0.2"):
+        return socket.create_connection(("127.0.0.1", self.port), PATIENCE, (source, 0))
+
     def connect(self, source="127.0.0.2"):
-        plain = socket.create_connection(("127.0.0.1", self.port), PATIENCE, (source, 0))
-        return self.enterContext(self.tls.wrap_socket(plain, server_hostname=HOST))
+        return self.enterContext(self.tls.wrap_socket(self.dial(source), server_hostname=HOST))
 
     def call(self, method, path, body, headers=None, **options):
         return json.loads(self.fetch(method, path, None if body is None else json.dumps(body), headers, **options))
