@@ -1,116 +1,72 @@
-"""Memory, start time and latency of one node as its accounts grow.
+"""Measures the memory, the start time and the latency of one node with many accounts.
 
-accounts.py PROGRAM [ACCOUNTS ...]      by default 10000 100000 1000000
-
-Needs `pip install websockets`, Linux, and 3 GB in the temporary directory for a million accounts.
+A million accounts need 3 GB in the temporary directory.
 """
 
-import json
-import math
+import argparse
 import os
 import random
+import statistics
 import subprocess
 import sys
 import tempfile
 import time
-import uuid
-from collections import defaultdict
-from contextlib import contextmanager
 from pathlib import Path
-from urllib.request import Request, urlopen
 
-from websockets.sync.client import connect
+sys.path.append(str(Path(__file__).resolve().parents[1]))
 
-sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/Support"))
+from harness import PORT, BenchmarkError, Session, call, log_in, memory_bytes, running_nodes, sign_up
 
-from local_cluster import LocalCluster, local_nodes, write_cluster_json
-
-PORT = 19_400
-# Enough to fill the cache.
 VISITS = 3_000
+"""So many visits fill the cache."""
 
 
-def call(path, body=None, token=None):
-    headers = {"Content-Type": "application/json"} | ({"Authorization": f"Bearer {token}"} if token else {})
-    with urlopen(Request(f"http://127.0.0.1:{PORT}/api/{path}", body and json.dumps(body).encode(), headers)) as answer:
-        return json.load(answer)
+def visit(number: int, accounts: int) -> float:
+    """A user connects, writes twice to a neighbour, and lists their conversations. Returns the seconds to connect."""
+    token = log_in(PORT, f"user-{number}")["access_token"]
+    neighbour = log_in(PORT, f"user-{(number + 1) % accounts}")["user_id"]
+    began = time.perf_counter()
+    session = Session(PORT, token, "device_id=phone")
+    seconds = time.perf_counter() - began
+    with session.socket:
+        for _ in range(2):
+            session.send(to_user=neighbour, content="hello")
+            session.expect("accepted")
+        if len(call(PORT, "GET", "/api/conversations", token=token)["conversations"]) != 10:
+            raise BenchmarkError(f"user-{number} does not have ten conversations")
+    return seconds
 
 
-def credentials(number):
-    return {"username": f"user-{number}", "password": "only a benchmark"}
-
-
-@contextmanager
-def running(program, directory):
-    with LocalCluster(directory, program, log="nowhere") as cluster:
-        cluster.start_nodes()
-        cluster.wait_until_ready(math.inf, pause_seconds=0.01)
-        yield cluster.pid(0)
+def measure(program: Path, populate: Path, accounts: int, directory: Path) -> None:
+    with running_nodes(program, directory, 1) as cluster:
+        sign_up(PORT, "user-0")
+        time.sleep(2)  # The account's row is written.
         cluster.stop_nodes()
-
-
-def peak_megabytes(pid):
-    return int(Path(f"/proc/{pid}/status").read_text().split("VmHWM:")[1].split()[0]) // 1024
-
-
-def expect(socket, op):
-    while (frame := json.loads(socket.recv(30)))["op"] != op:
-        assert frame["op"] != "error", frame
-
-
-def visit(number, accounts, times):
-    """A user connects, writes twice to a neighbour, and lists their conversations."""
-    token = call("login", credentials(number))["access_token"]
-    peer = call("login", credentials((number + 1) % accounts))["user_id"]
-    began = time.perf_counter()
-
-    def lap(name):
-        nonlocal began
-        times[name].append((time.perf_counter() - began) * 1e3)
-        began = time.perf_counter()
-
-    with connect(f"ws://127.0.0.1:{PORT}/api/ws/me?device_id=phone", subprotocols=["roost.v1", token]) as socket:
-        expect(socket, "caught_up")
-        lap("open")
-        for name in ("first send", "second send"):
-            send = {"op": "send", "id": str(uuid.uuid4()), "to_user": peer, "type": "text", "content": "hello"}
-            socket.send(json.dumps(send))
-            expect(socket, "accepted")
-            lap(name)
-        assert len(call("conversations", token=token)["conversations"]) == 10
-        lap("list")
-
-
-def measure(program, accounts, directory):
-    config = directory / "cluster.json"
-    nodes = [node | {"data_dir": str(directory / "data")} for node in local_nodes(["one"], PORT)]
-    write_cluster_json(directory, nodes, cluster="b", security={"scrypt_log_n": 10})
-    with running(program, directory):
-        call("register", credentials(0))
-        # Until the account's row is written.
-        time.sleep(2)
-    subprocess.run([program, "populate", "--config", config, "--accounts", str(accounts)], check=True)
+    subprocess.run([populate, "--config=cluster.json", f"--accounts={accounts}"], cwd=directory, check=True)
     # Take the file out of the kernel's cache: a small machine has no room for it.
-    with open(directory / "data/roost.db", "rb") as file:
+    with (directory / cluster.nodes[0]["data_dir"] / "roost.db").open("rb") as file:
         os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
-        row = [f"{accounts:,}", os.fstat(file.fileno()).st_size >> 20]
+        print(f"disk for an account: {os.fstat(file.fileno()).st_size / accounts / 1000:.1f} kB")
     began = time.perf_counter()
-    with running(program, directory) as pid:
-        row += [f"{time.perf_counter() - began:.2f}", peak_megabytes(pid)]
-        times = defaultdict(list)
-        for number in random.Random(1).sample(range(accounts), min(VISITS, accounts)):
-            visit(number, accounts, times)
-        row.append(peak_megabytes(pid))
-    for values in map(sorted, times.values()):
-        row.append(f"{values[len(values) // 2]:.1f} / {values[len(values) * 99 // 100]:.1f}")
-    return row
+    with running_nodes(program, directory, 1) as cluster:
+        print(f"ready after {time.perf_counter() - began:.2f} s", flush=True)
+        visitors = random.Random(1).sample(range(accounts), min(VISITS, accounts))
+        percentiles = statistics.quantiles([visit(number, accounts) for number in visitors], n=100)
+        print(f"a session opens: median {percentiles[49] * 1e3:.1f} ms, p99 {percentiles[98] * 1e3:.1f} ms")
+        print(f"memory at most: {memory_bytes(cluster.pid(0), 'VmHWM') >> 20} MB")
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("program", type=lambda path: Path(path).absolute())
+    parser.add_argument("accounts", type=int, nargs="?", default=1_000_000)
+    options = parser.parse_args()
+    populate = options.program.with_name("RoostPopulate")
+    if not populate.exists():
+        parser.error(f"there is no {populate}: build it with `dist/compile tests`")
+    with tempfile.TemporaryDirectory() as directory:
+        measure(options.program, populate, options.accounts, Path(directory))
 
 
 if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    print("| accounts | database, MB | start, s | MB at the start | MB at most | open | first send | second send | list |")
-    print("| --- " * 9 + "|")
-    for count in map(int, sys.argv[2:] or [10_000, 100_000, 1_000_000]):
-        with tempfile.TemporaryDirectory() as name:
-            print("| " + " | ".join(map(str, measure(sys.argv[1], count, Path(name)))) + " |", flush=True)
+    main()

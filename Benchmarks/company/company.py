@@ -1,6 +1,6 @@
 """Measures everyday operations in a company with three years of history. Each program runs on a copy of the same data.
 
-The first program imports that data, so name the oldest first. It needs aiohttp, and `ulimit -n 4096`.
+The first program imports that data, so name the oldest first. It needs `ulimit -n 4096`.
 """
 
 import argparse
@@ -10,18 +10,13 @@ import shutil
 import subprocess
 import sys
 import tempfile
-from collections.abc import Collection, Iterator
-from contextlib import contextmanager
+from collections.abc import Collection
 from pathlib import Path
 
 from day import Day
 from figures import Figures, Report
-from office import for_each, running, write_config
+from office import for_each, running
 from records import Company
-
-STEPS = (*Day.STEPS, "uncached")
-SMALL_CACHE_BYTES_A_PERSON = 1_000
-"""With so little, a person is evicted before their next visit."""
 
 
 async def fill(company: Company, program: Path, data: Path, nodes: int, records: Path) -> None:
@@ -42,19 +37,10 @@ def prepare(company: Company, program: Path, directory: Path, nodes: int) -> Non
     with tempfile.TemporaryDirectory(dir=directory.parent) as scratch:
         data, records = Path(scratch, "data"), Path(scratch, "all.jsonl")
         data.mkdir()
-        write_config(data, nodes)
         with records.open("w") as file:
             file.writelines(json.dumps(record) + "\n" for record in company.records())
         asyncio.run(fill(company, program, data, nodes, records))
         data.rename(directory)
-
-
-@contextmanager
-def copy_of(kept: Path, nodes: int, **durability: int) -> Iterator[Path]:
-    with tempfile.TemporaryDirectory(dir=kept.parent) as scratch:
-        data = shutil.copytree(kept, Path(scratch, "data"))
-        write_config(data, nodes, **durability)
-        yield data
 
 
 async def measure(
@@ -67,8 +53,8 @@ async def measure(
 
 def chosen_steps(names: str) -> set[str]:
     steps = set(names.split(","))
-    if unknown := sorted(steps.difference(STEPS)):
-        raise argparse.ArgumentTypeError(f"there is no step {unknown[0]!r}: choose from {', '.join(STEPS)}")
+    if unknown := sorted(steps.difference(Day.STEPS)):
+        raise argparse.ArgumentTypeError(f"there is no step {unknown[0]!r}: choose from {', '.join(Day.STEPS)}")
     return steps
 
 
@@ -79,7 +65,7 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--nodes", type=int, default=1)
     parser.add_argument("--keep", type=Path, default=Path(".build/company"), help="where the data stays between runs")
     parser.add_argument("--rounds", type=int, default=1, help="how often the programs take turns")
-    parser.add_argument("--steps", type=chosen_steps, default=set(STEPS), help=f"some of {','.join(STEPS)}")
+    parser.add_argument("--steps", type=chosen_steps, default=set(Day.STEPS), help=f"some of {','.join(Day.STEPS)}")
     options = parser.parse_args()
     if min(options.rounds, options.nodes) < 1:
         parser.error("--rounds and --nodes must be at least 1")
@@ -100,13 +86,9 @@ def main() -> None:
     figures = Figures(options.programs)
     for index, program in list(enumerate(options.programs)) * options.rounds:
         print(program, file=sys.stderr, flush=True)
-        if steps := options.steps.intersection(Day.STEPS):
-            with copy_of(kept, nodes) as data:
-                asyncio.run(measure(company, program, data, nodes, steps, figures.reporter(index)))
-        if "uncached" in options.steps:
-            with copy_of(kept, nodes, cache_bytes=SMALL_CACHE_BYTES_A_PERSON * options.people) as data:
-                report = figures.reporter(index, " (small cache)")
-                asyncio.run(measure(company, program, data, nodes, ["visits"], report))
+        with tempfile.TemporaryDirectory(dir=kept.parent) as scratch:
+            data = shutil.copytree(kept, Path(scratch, "data"))
+            asyncio.run(measure(company, program, data, nodes, options.steps, figures.reporter(index)))
     print(figures.table())
 
 

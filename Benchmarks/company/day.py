@@ -17,7 +17,7 @@ ACKS_STORED_SECONDS = 6
 class Day:
     """Each of `STEPS` is a method, which reports its figures."""
 
-    STEPS = ("pushes", "lists", "visits", "members", "reading", "threads", "deletion", "absence")
+    STEPS = ("pushes", "lists", "visits", "members", "reading", "threads", "absence")
 
     def __init__(self, company: Company, office: Office, sessions: list[Session], report: Report) -> None:
         self.company = company
@@ -44,7 +44,7 @@ class Day:
         self.report("ms a second while idle", self.idle)
         for step in filter(steps.__contains__, self.STEPS):
             await getattr(self, step)()
-            self.report(f"ms by which the event loop was late at worst, in {step}", await self.office.worst_lag())
+            self.report(f"ms by which the event loop was late at worst, in {step}", self.office.worst_lag())
             self.report(f"MB of memory for a node, after {step}", self.office.megabytes())
 
     async def pushes(self) -> None:
@@ -72,7 +72,6 @@ class Day:
         await self.cost(office.call("PUT", "/api/me", colleague, {"status": {"text": "At lunch"}}))
         await office.call("GET", f"{LIST}&since={state}", busiest)
         self.report("kB for the list's changes after a colleague's status", office.response_bytes / 1e3)
-        self.report("frames about that status", self.writer.frames["user"])
 
     async def visits(self) -> None:
         """Everybody who is away visits in turn, once for each figure."""
@@ -84,17 +83,12 @@ class Day:
                 await visit(phone)
 
         async def measure(what: str, visit: Callable[[Phone], Awaitable[None]], lasting: float = 2) -> None:
-            rows = await office.total("roost_cache_rows_read_total")
             self.report(f"ms for {what}", await self.cost(in_turn(visit), lasting) / len(phones))
-            rows = await office.total("roost_cache_rows_read_total") - rows
-            self.report(f"rows read into the cache for {what}", rows / len(phones))
 
         # The first visit is not measured. It signs in, and receives what earlier steps have sent.
         await in_turn(Phone.visit)
         await office.settle(ACKS_STORED_SECONDS)
-        await measure("a session alone", Phone.connect_and_leave)
         await measure("a visit with the whole list", Phone.visit)
-        await measure("a visit with nothing new", lambda phone: phone.revisit(new_messages=0))
         for group in "away", "everybody", "away":
             await self.writer.send(id_of(group), "Lunch is at noon")
         await office.settle(ACKS_STORED_SECONDS)
@@ -102,7 +96,7 @@ class Day:
         self.report("visits asked for changes and got the whole list", sum(phone.resets for phone in phones))
         self.report(
             "kB of cache for a person, at all nodes",
-            await office.total("roost_cache_bytes") / len(self.company.people) / 1e3,
+            office.total("roost_cache_bytes") / len(self.company.people) / 1e3,
         )
 
     async def members(self) -> None:
@@ -132,14 +126,6 @@ class Day:
         for which, root in ("a new", new), ("the long", 1):
             costs = [await self.cost(self.writer.send(group, "I agree", thread=root)) for _ in range(3)]
             self.report(f"ms for a reply in {which} thread", *costs)
-
-    async def deletion(self) -> None:
-        group = id_of("online")
-        self.report(
-            f"ms for a message to {len(self.sessions)} sessions", await self.cost(self.writer.send(group, "Oops"))
-        )
-        frame = {"op": "delete", "id": id_of("deletion"), "conversation_id": group, "seq": self.writer.last_seq}
-        self.report("ms to delete it while it is unread", await self.cost(self.writer.socket.send_json(frame)))
 
     async def absence(self) -> None:
         """A second device of the writer is away meanwhile. It gets their messages like those of anybody else."""

@@ -16,13 +16,13 @@ class Figures:
         self._rows: dict[str, list[list[float]]] = {}
         """For each figure and program, the value of each round."""
 
-    def reporter(self, program: int, suffix: str = "") -> Report:
+    def reporter(self, program: int) -> Report:
         """The function records the median of its values, and shows it on standard error as progress."""
 
         def report(what: str, *values: float) -> None:
             value = statistics.median(values)
-            self._rows.setdefault(what + suffix, [[] for _ in self._programs])[program].append(value)
-            print(f"{value:12,.2f}  {what}{suffix}", file=sys.stderr, flush=True)
+            self._rows.setdefault(what, [[] for _ in self._programs])[program].append(value)
+            print(f"{value:12,.2f}  {what}", file=sys.stderr, flush=True)
 
         return report
 

@@ -4,7 +4,6 @@ import asyncio
 import gzip
 import json
 import sys
-import time
 import uuid
 from collections import Counter
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
@@ -16,11 +15,23 @@ import aiohttp
 from aiohttp import web
 from records import Record
 
-sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/Support"))
+sys.path.append(str(Path(__file__).resolve().parents[1]))
 
-from local_cluster import LocalCluster, authorization, local_nodes, write_cluster_json
+from harness import (
+    ADMIN_PORT,
+    NO_PINGS,
+    PORT,
+    call,
+    client_port,
+    cpu_ms,
+    create_api_key,
+    memory_bytes,
+    mint_token,
+    no_limits,
+    pids_of,
+    running_nodes,
+)
 
-PORT = 24_800
 PUSH_PORT = PORT + 99
 Result = TypeVar("Result")
 
@@ -30,20 +41,6 @@ async def for_each(names: Sequence[str], work: Callable[[str], Awaitable[Result]
     for start in range(0, len(names), 20):
         results += await asyncio.gather(*map(work, names[start : start + 20]))
     return results
-
-
-def write_config(directory: Path, nodes: int, **durability: int) -> None:
-    hook = {"url": f"http://127.0.0.1:{PUSH_PORT}/", "secret": "whsec_" + "A" * 32, "events": ["push.*"]}
-    rates = ("messages", "bytes", "deliveries", "calls", "cold_rows")
-    write_cluster_json(
-        directory,
-        local_nodes((f"n{n}" for n in range(nodes)), PORT),
-        cluster="company",
-        limits={"max_members": 4_096} | {f"{rate}_per_second_user": 0 for rate in rates},
-        timing={"heartbeat_seconds": 3_600},
-        durability={"scrub_days": 0} | durability,
-        hooks=[hook | {"allow_private": True}],
-    )
 
 
 class Session:
@@ -87,22 +84,18 @@ class Session:
 
 class Office:
     def __init__(self, client: aiohttp.ClientSession, pids: list[int]) -> None:
-        self._client, self._pids = client, pids
+        self._client = client
+        self._pids = pids
         self._tokens: dict[str, str] = {}
-        self.key = ""
+        self._key = create_api_key()
         self.pushes: asyncio.Queue[Record] = asyncio.Queue()
         self.response_bytes = 0
         """How long the last response was on the wire."""
 
-    async def call(self, method: str, path: str, user: str = "", body: Record | None = None) -> Any:
-        """Makes a request as the user, at the user's node. Without a user, it goes to the admin port."""
-        if not user:
-            return await self._request(method, PORT + 2, path, "", body)
-        return await self._request(method, self._port_of(user), path, await self._token_of(user), body)
-
-    async def _request(self, method: str, port: int, path: str, token: str, body: Record | None) -> Any:
-        url = f"http://127.0.0.1:{port}{path}"
-        headers = {"Authorization": f"Bearer {token}", "Accept-Encoding": "gzip"} if token else authorization(port)
+    async def call(self, method: str, path: str, user: str, body: Record | None = None) -> Any:
+        """Makes a request as the user, at the user's node. Connections are kept, as a client keeps them."""
+        url = f"http://127.0.0.1:{self._port_of(user)}{path}"
+        headers = {"Authorization": f"Bearer {await self._token_of(user)}", "Accept-Encoding": "gzip"}
         async with self._client.request(method, url, json=body, headers=headers) as response:
             data = await response.read()
             if not response.ok:
@@ -111,13 +104,12 @@ class Office:
             return json.loads(gzip.decompress(data) if "content-encoding" in response.headers else data)
 
     def _port_of(self, user: str) -> int:
-        return PORT + 3 * (sum(user.encode()) % len(self._pids))
+        return client_port(sum(user.encode()), len(self._pids))
 
     async def _token_of(self, user: str) -> str:
         """People use their own tokens, because a session that is opened with an API key writes a log entry."""
         if user not in self._tokens:
-            granted = await self._request("POST", PORT, "/api/server/tokens", self.key, {"user": user})
-            self._tokens[user] = granted["access_token"]
+            self._tokens[user] = await asyncio.to_thread(mint_token, self._key, user)
         return self._tokens[user]
 
     async def connect(self, user: str, device: str = "desk") -> Session:
@@ -134,25 +126,23 @@ class Office:
         return web.json_response({})
 
     def cpu(self) -> float:
-        """The milliseconds that all nodes have used. The clock of a process is numbered as by clock_getcpuclockid."""
-        return sum(1e3 * time.clock_gettime(~pid << 3 | 2) for pid in self._pids)
+        """The milliseconds that all nodes have used."""
+        return cpu_ms(*self._pids)
 
-    async def worst_lag(self) -> float:
+    def worst_lag(self) -> float:
         """In milliseconds, at the first node. It includes the time for which other processes had the cores."""
-        return 1e3 * max(await self._samples("roost_core_loop_lag_worst", 0))
+        return 1e3 * max(self._samples("roost_core_loop_lag_worst", 0))
 
-    async def total(self, metric: str) -> float:
+    def total(self, metric: str) -> float:
         """The sum of a metric over all nodes."""
-        return sum([sum(await self._samples(metric, node)) for node in range(len(self._pids))])
+        return sum(sum(self._samples(metric, node)) for node in range(len(self._pids)))
 
-    async def _samples(self, metric: str, node: int) -> list[float]:
-        url = f"http://127.0.0.1:{PORT + 3 * node + 2}/metrics"
-        async with self._client.get(url, headers=authorization(url)) as response:
-            lines = (await response.text()).splitlines()
+    def _samples(self, metric: str, node: int) -> list[float]:
+        lines = call(ADMIN_PORT + 3 * node, "GET", "/metrics").decode().splitlines()
         return [float(line.split()[-1]) for line in lines if line.startswith(metric)]
 
     def megabytes(self) -> float:
-        return max(int(Path(f"/proc/{pid}/statm").read_text().split()[1]) for pid in self._pids) * 4_096 / 1e6
+        return max(memory_bytes(pid, "VmRSS") for pid in self._pids) / 1e6
 
     async def settle(self, least: float = 2) -> None:
         """Waits until the nodes are nearly idle, for a minute at most."""
@@ -167,23 +157,22 @@ class Office:
 @asynccontextmanager
 async def running(program: Path, directory: Path, nodes: int, *, keeps_data: bool = False) -> AsyncIterator[Office]:
     """Unless the data is kept, the nodes are killed at the end, which is quicker than a shutdown."""
-    with LocalCluster(directory, program, log="terminal") as cluster:
-        cluster.start_nodes("--log-level", "error")
+    hook = {"url": f"http://127.0.0.1:{PUSH_PORT}/", "secret": "whsec_" + "A" * 32, "events": ["push.*"]}
+    with running_nodes(
+        program,
+        directory,
+        nodes,
+        cluster="company",
+        limits={"max_members": 4_096} | no_limits("messages", "bytes", "deliveries", "calls", "cold_rows"),
+        timing=NO_PINGS,
+        durability={"scrub_days": 0},
+        hooks=[hook | {"allow_private": True}],
+    ) as cluster:
         if keeps_data:
             cluster.callback(cluster.stop_nodes)
-        pids = [cluster.pid(index) for index in range(nodes)]
         async with aiohttp.ClientSession(connector=aiohttp.TCPConnector(limit=0), auto_decompress=False) as client:
-            office = Office(client, pids)
+            office = Office(client, pids_of(cluster))
             server = web.Server(office.take_push)
             cluster.callback((await asyncio.get_running_loop().create_server(server, "127.0.0.1", PUSH_PORT)).close)
-            for tries_left in reversed(range(60)):
-                await asyncio.sleep(1)
-                try:
-                    wanted = {"name": uuid.uuid4().hex, "scope": "write"}
-                    office.key = (await office.call("POST", "/admin/apikeys", body=wanted))["key"]
-                    break
-                except (aiohttp.ClientError, RuntimeError):
-                    if not tries_left:
-                        raise
             await office.settle(5)
             yield office

@@ -16,10 +16,6 @@ class Phone:
         self.resets = 0
         """How often it has asked for the list's changes, and got the whole list."""
 
-    async def connect_and_leave(self) -> None:
-        session = await self._office.connect(self._user, "phone")
-        await session.socket.close()
-
     async def visit(self) -> None:
         """Asks for the whole list."""
         await self._visit(LIST)

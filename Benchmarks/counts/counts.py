@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Counts what three nodes do for each message, list, page and connection, beyond what they do when idle.
+"""Counts what three nodes do for each message, beyond what they do when idle.
 
 Counts show a gain that is too small for a clock. docs/internals/benchmarks.md explains the operations and the columns.
 """
@@ -9,19 +9,19 @@ import math
 import sys
 import tempfile
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "latency"))
-sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/Support"))
+sys.path.append(str(Path(__file__).resolve().parents[1]))
 
-from harness import ADMIN_PORT, call, write_config
-from loads import PHONES, Chatters, MessageLoad, Phones
-from meters import Counts, Failure, InstructionMeter, Meter, NativeMeter, nodes
+from harness import ADMIN_PORT, NO_PINGS, BenchmarkError, call, no_limits, pids_of, running_nodes
+from loads import Chatters, MessageLoad
+from local_cluster import StartError
+from meters import Counts, InstructionMeter, Meter, NativeMeter
 
-VISITS = ("list", "since", "page", "connect")
 MESSAGES = {
     "people": MessageLoad(total=16_384, window=16, rate=1000, among="people"),
     "window-16": MessageLoad(total=32_768, window=16),
@@ -29,26 +29,17 @@ MESSAGES = {
     "rate-1000": MessageLoad(total=8192, window=16, rate=1000),
     "groups": MessageLoad(total=4096, window=4, among="groups"),
 }
-OPERATIONS = (*VISITS, *MESSAGES)
 COLUMNS = ("instructions", "allocations", "system calls", "wake-ups", "packets", "frames", "statements")
 
-VISITS_A_SECOND = 40
 # A write causes work for this long: acknowledgements are stored, the search index follows, logs are compacted and
 # partitions hibernate.
 AFTERMATH_SECONDS = 8
 # This is the period of the indexer, and so of all that an idle node does often.
 IDLE_SECONDS = 4
-LIMITS = {
-    "messages_per_second_user": 0,
-    "bytes_per_second_user": 0,
-    "deliveries_per_second_user": 0,
-    "max_session_opens_per_second": 1000,
-}
 # With the defaults, compaction and the scrub would fall into the counts of some later operation.
 DURABILITY = {"compaction_ms": 1000, "scrub_days": 0}
 # Nodes are much slower in callgrind. They get less to do, and must not mistake each other for dead.
 SLOW_SHARE = 2
-SLOW_VISITORS = 20
 SLOW_TIMING = {
     "election_ms": 10_000,
     "raft_heartbeat_ms": 1500,
@@ -63,22 +54,23 @@ SLOW_TIMING = {
 Loads = dict[str, Callable[[], int]]
 
 
-def warm_up(names: list[str], phones: Phones | None, chatters: Chatters | None, is_slow: bool) -> Loads:
+@contextmanager
+def metered_nodes(program: Path, directory: Path, meter: Meter, timing: dict[str, int]) -> Iterator[None]:
+    limits = no_limits("messages", "bytes", "deliveries") | {"max_session_opens_per_second": 1000}
+    with running_nodes(
+        program, directory, prefix=meter.prefix(), limits=limits, durability=DURABILITY, timing=timing | NO_PINGS
+    ) as cluster:
+        meter.attach(pids_of(cluster))
+        yield
+
+
+def warm_up(names: list[str], chatters: Chatters, is_slow: bool) -> Loads:
     """Fills the nodes' caches. Returns the loads that these nodes can carry."""
     loads: Loads = {}
-    if phones:
-        if "since" in names:
-            # The receipts of the setup would otherwise count as changes.
-            time.sleep(AFTERMATH_SECONDS)
-        phones.warm_up(SLOW_VISITORS if is_slow else PHONES)
-        for name in VISITS:
-            if name in names and (name != "since" or phones.visitors[0].state):
-                loads[name] = partial(phones.each, getattr(phones, name), VISITS_A_SECOND)
-    if chatters:
-        for name, load in MESSAGES.items():
-            if name in names and not (is_slow and load.rate):
-                chatters.send(replace(load, total=32))
-                loads[name] = partial(chatters.send, replace(load, total=load.total // SLOW_SHARE) if is_slow else load)
+    for name, load in MESSAGES.items():
+        if name in names and not (is_slow and load.rate):
+            chatters.send(replace(load, total=32))
+            loads[name] = partial(chatters.send, replace(load, total=load.total // SLOW_SHARE) if is_slow else load)
     return loads
 
 
@@ -92,11 +84,11 @@ def idle_second(meter: Meter) -> Counts:
         if former and all(math.isclose(former[key], latest[key], rel_tol=0.25, abs_tol=5) for key in latest):
             return {key: (former[key] + latest[key]) / 2 for key in latest}
         former = latest
-    raise Failure("the nodes do not come to rest: try again when the machine is less busy")
+    raise BenchmarkError("the nodes do not come to rest: try again when the machine is less busy")
 
 
 def terms() -> list[int]:
-    return [partition["term"] for partition in call(ADMIN_PORT, "/admin/partitions")]
+    return [partition["term"] for partition in call(ADMIN_PORT, "GET", "/admin/partitions")]
 
 
 def measure_one(meter: Meter, name: str, load: Callable[[], int], idle: Counts) -> Counts:
@@ -107,14 +99,13 @@ def measure_one(meter: Meter, name: str, load: Callable[[], int], idle: Counts) 
         meter.begin()
         began = time.monotonic()
         operations = load()
-        if name == "connect" or name in MESSAGES:
-            time.sleep(AFTERMATH_SECONDS)
+        time.sleep(AFTERMATH_SECONDS)
         seconds = time.monotonic() - began
         is_calm = terms() == former
         counts = meter.end(name)
         if is_calm:
             return {key: (count - idle[key] * seconds) / operations for key, count in counts.items()}
-    raise Failure("leaders keep changing: try again when the machine is less busy")
+    raise BenchmarkError("leaders keep changing: try again when the machine is less busy")
 
 
 def measure(meter: Meter, loads: Loads) -> dict[str, Counts]:
@@ -130,21 +121,17 @@ def count(program: Path, options: argparse.Namespace, profiles: Path | None) -> 
         directory = Path(name)
         meter: Meter = NativeMeter(directory, options.system_calls)
         print(program, file=sys.stderr)
-        write_config(name, limits=LIMITS, durability=DURABILITY)
-        with nodes(program, directory, meter):
-            phones = Phones() if set(names) & set(VISITS) else None
-            chatters = Chatters() if set(names) & set(MESSAGES) else None
-            if chatters and "people" in names:
+        with metered_nodes(program, directory, meter, timing={}):
+            chatters = Chatters()
+            if "people" in names:
                 chatters.add_people()
-            rows = measure(meter, warm_up(names, phones, chatters, is_slow=False))
+            rows = measure(meter, warm_up(names, chatters, is_slow=False))
         if options.instructions:
             meter = InstructionMeter(directory, profiles)
             print(f"{program} in callgrind", file=sys.stderr)
-            write_config(name, limits=LIMITS, durability=DURABILITY, timing=SLOW_TIMING)
-            with nodes(program, directory, meter):
-                if chatters:
-                    chatters.connect()
-                for operation, counts in measure(meter, warm_up(names, phones, chatters, is_slow=True)).items():
+            with metered_nodes(program, directory, meter, SLOW_TIMING):
+                chatters.connect()
+                for operation, counts in measure(meter, warm_up(names, chatters, is_slow=True)).items():
                     rows[operation] |= counts
         return rows
 
@@ -173,9 +160,9 @@ def print_table(names: list[str], results: list[dict[str, Counts]]) -> None:
 
 def operations(text: str) -> list[str]:
     names = text.split(",")
-    if unknown := [name for name in names if name not in OPERATIONS]:
-        raise argparse.ArgumentTypeError(f'"{unknown[0]}" is none of {", ".join(OPERATIONS)}')
-    return [name for name in OPERATIONS if name in names]
+    if unknown := [name for name in names if name not in MESSAGES]:
+        raise argparse.ArgumentTypeError(f'"{unknown[0]}" is none of {", ".join(MESSAGES)}')
+    return [name for name in MESSAGES if name in names]
 
 
 def main() -> None:
@@ -184,8 +171,8 @@ def main() -> None:
     parser.add_argument(
         "--operations",
         type=operations,
-        default=list(OPERATIONS),
-        help=f"separated by commas (default: {', '.join(OPERATIONS)})",
+        default=list(MESSAGES),
+        help=f"separated by commas (default: {', '.join(MESSAGES)})",
     )
     parser.add_argument("--instructions", action="store_true", help="count them too, in a second run under callgrind")
     parser.add_argument("--profiles", type=Path, metavar="DIR", help="keep the profiles, for callgrind_annotate")
@@ -204,7 +191,7 @@ def main() -> None:
             count(program.resolve(), options, options.profiles and options.profiles / str(number))
             for number, program in enumerate(options.programs, 1)
         ]
-    except (Failure, OSError) as error:
+    except (BenchmarkError, StartError, OSError) as error:
         sys.exit(f"counts.py: {error}")
     for number, program in enumerate(options.programs, 1):
         print(f"program {number}: {program}")

@@ -1,25 +1,18 @@
-"""Starts three nodes, and counts what they do."""
+"""Counts what running nodes do."""
 
 import re
 import shutil
-import socket
 import struct
 import subprocess
-from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import suppress
 from pathlib import Path
 from typing import Protocol
 
-from harness import PORT
-from local_cluster import LocalCluster, StartError
+from harness import BenchmarkError
 
 Counts = dict[str, float]
 PRELOADED = ("allocations", "packets", "frames", "statements")
 SYSTEM_CALLS = ["perf", "stat", "--field-separator=,", "--event=raw_syscalls:sys_enter"]
-
-
-class Failure(Exception):
-    """The run cannot go on. The text says why."""
 
 
 class Meter(Protocol):
@@ -37,7 +30,7 @@ class Meter(Protocol):
 
 def need(tool: str, advice: str) -> None:
     if not shutil.which(tool):
-        raise Failure(f"{tool} is not installed: {advice}")
+        raise BenchmarkError(f"{tool} is not installed: {advice}")
 
 
 def preloaded(name: str, directory: Path) -> str:
@@ -63,7 +56,7 @@ class NativeMeter:
         if counts_system_calls:
             need("perf", "install Debian's package linux-perf, or pass --no-system-calls")
             if subprocess.run([*SYSTEM_CALLS, "true"], capture_output=True).returncode != 0:
-                raise Failure("perf may not count system calls: run this as root, or pass --no-system-calls")
+                raise BenchmarkError("perf may not count system calls: run this as root, or pass --no-system-calls")
 
     def prefix(self) -> list[str]:
         return ["env", self.preload, f"ROOST_COUNTS={self.file}"]
@@ -72,7 +65,7 @@ class NativeMeter:
         self.pids = pids
         # A node has done all of this by now, unless it has a library built in or calls other functions of it.
         if unseen := [name for name, count in self.totals().items() if count == 0]:
-            raise Failure(f"preload.c sees no {' and no '.join(unseen)} of this program")
+            raise BenchmarkError(f"preload.c sees no {' and no '.join(unseen)} of this program")
 
     def totals(self) -> Counts:
         # A thread wakes up once for each time that it has gone to sleep. One that has ended keeps its last count.
@@ -97,7 +90,7 @@ class NativeMeter:
         if self.perf:
             report = self.perf.communicate()[1]
             if not (found := re.search(r"^(\d+),", report, re.MULTILINE)):
-                raise Failure(f"perf has not counted: {report.strip()}")
+                raise BenchmarkError(f"perf has not counted: {report.strip()}")
             counts["system calls"] = int(found[1])
         return counts
 
@@ -130,7 +123,7 @@ class InstructionMeter:
             for pid in self.pids
         ]
         if any([call.wait() for call in calls]):  # noqa: C419 (it waits for all)
-            raise Failure(f"vgdb could not tell callgrind: {' '.join(words)}")
+            raise BenchmarkError(f"vgdb could not tell callgrind: {' '.join(words)}")
 
     def begin(self) -> None:
         self.tell("zero")
@@ -146,25 +139,3 @@ class InstructionMeter:
                 shutil.copy(dump, self.profiles / f"{name}.node-{node}")
             dump.unlink()
         return {"instructions": total}
-
-
-def check_ports() -> None:
-    for port in range(PORT, PORT + 9):
-        try:
-            socket.create_server(("127.0.0.1", port)).close()
-        except OSError as error:
-            raise Failure(f"port {port} is in use: the nodes need {PORT} to {PORT + 8}") from error
-
-
-@contextmanager
-def nodes(program: Path, directory: Path, meter: Meter) -> Iterator[None]:
-    """Runs the nodes of the directory's cluster.json, on the data that is there."""
-    check_ports()
-    with LocalCluster(directory, program, prefix=meter.prefix(), log="terminal") as cluster:
-        cluster.start_nodes("--log-level=error", "--exit-with-parent")
-        try:
-            cluster.wait_until_ready(300, pause_seconds=0.2)
-        except StartError as error:
-            raise Failure(f"the nodes of {program} did not start") from error
-        meter.attach([cluster.pid(index) for index in range(3)])
-        yield

@@ -1,26 +1,25 @@
 """Starts one node, and uses it by HTTP, WebSocket, MCP and the command line. Any other than the usual result raises."""
 
-import http.client
 import json
 import os
 import resource
 import signal
-import socket
 import subprocess
 import sys
 import time
 import uuid
 from collections.abc import Callable, Sequence
-from contextlib import ExitStack, closing
+from contextlib import ExitStack
 from pathlib import Path
 from typing import Any
 
 from websockets.sync.client import connect
 from websockets.typing import Subprotocol
 
-sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/Support"))
+sys.path.append(str(Path(__file__).resolve().parents[1]))
 
-from local_cluster import LocalCluster, authorization, free_ports, local_nodes, write_cluster_json
+from harness import dial, request
+from local_cluster import LocalCluster, free_ports, local_nodes, write_cluster_json
 
 FEATURES = "buttons,calls,changes,lean,notices,polls,signals,state,streams"
 ADMIN_PATHS = ("/admin/", "/livez", "/healthz", "/readyz", "/metrics")
@@ -84,13 +83,8 @@ class Driver(LocalCluster):
         """Without a token, a path of the admin port goes there with the node's own. `admin:` forces that port."""
         is_admin = path.startswith("admin:") or (token is None and path.startswith(ADMIN_PATHS))
         port = self.node["admin_port" if is_admin else "client_port"]
-        data = body if body is None or isinstance(body, bytes) else json.dumps(body, ensure_ascii=False).encode()
-        headers = {"Content-Type": "application/json"} | authorization(port, token)
-        with closing(http.client.HTTPConnection("127.0.0.1", port, timeout=self.timeout_seconds)) as connection:
-            connection.request(method, path.removeprefix("admin:"), data, headers)
-            response = connection.getresponse()
-            content = response.read()
-        return response.status, json.loads(content) if content.startswith((b"{", b"[")) else content
+        connection = dial(port, timeout_seconds=self.timeout_seconds)
+        return request(connection, method, path.removeprefix("admin:"), body, token)
 
     def call(self, method: str, path: str, body: Any = None, token: str | None = None) -> Any:
         status, content = self.request(method, path, body, token)
@@ -104,19 +98,6 @@ class Driver(LocalCluster):
     def session(self, token: str, device: str = "desk", start: str = "now") -> Session:
         query = f"device_id={device}&start={start}&ack=auto&features={FEATURES}"
         return Session(f"ws://127.0.0.1:{self.node['client_port']}/api/ws/me?{query}", token, self.timeout_seconds)
-
-    def bare_session(self, token: str) -> socket.socket:
-        """Opens a WebSocket that no library reads, and that does not block."""
-        bare = socket.create_connection(("127.0.0.1", self.node["client_port"]))
-        bare.sendall(
-            f"GET /api/ws/me?device_id=probe HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer {token}\r\n"
-            f"Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"
-            f"Sec-WebSocket-Key: {'A' * 22}==\r\n\r\n".encode()
-        )
-        if b" 101 " not in (response := bare.recv(4_096)):
-            raise UnexpectedError(response)
-        bare.setblocking(False)
-        return bare
 
     def calibrate_commands(self) -> None:
         """Finds what a command with one small request costs. Counting that would hide growth."""

@@ -1,17 +1,19 @@
 """Measures a node's CPU time and the longest turn of its event loop, in ways that other load does not distort."""
 
 import select
-import socket
+import sys
 import threading
 import time
 from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+
+from harness import Session, cpu_ms
+
 LOOP_THREAD = "NIO-ELT-1-#1"
-PING = b"\x89\x80\0\0\0\0"
-"""A WebSocket's ping, which the event loop answers by itself."""
 POLL_SECONDS = 0.004
 QUIET_SECONDS = 0.025
 QUIET_CPU_MS = 1.0
@@ -30,11 +32,10 @@ class Cost:
 class Meter:
     """`probe` is an open WebSocket to the node, on which nothing else arrives."""
 
-    def __init__(self, pid: int, probe: socket.socket) -> None:
+    def __init__(self, pid: int, probe: Session) -> None:
         self._probe = probe
         self._threads = Path(f"/proc/{pid}/task")
-        # This is the result of clock_getcpuclockid(3), which Python lacks. The clock includes threads that have ended.
-        self._clock = (~pid << 3) | 2
+        self._pid = pid
         [loop] = [each for each in self._threads.iterdir() if _read(each / "comm").strip() == LOOP_THREAD]
         self._loop_statistics = loop / "schedstat"
         self._idle_ms_a_second = 0.0
@@ -43,18 +44,18 @@ class Meter:
         """Finds what the node uses while nobody asks for anything, which is not counted from then on."""
         samples = []
         for _ in range(5):
-            before = self._cpu_ms()
+            before = cpu_ms(self._pid)
             time.sleep(0.5)
-            samples.append(2 * (self._cpu_ms() - before))
+            samples.append(2 * (cpu_ms(self._pid) - before))
         self._idle_ms_a_second = sorted(samples)[1]
 
     def settle(self, timeout_seconds: float) -> bool:
         """Waits until the node is quiet, and returns whether that happened in time."""
         deadline = time.monotonic() + timeout_seconds
         while time.monotonic() < deadline:
-            before = self._cpu_ms()
+            before = cpu_ms(self._pid)
             time.sleep(QUIET_SECONDS)
-            if self._cpu_ms() - before < QUIET_CPU_MS and not self._is_busy():
+            if cpu_ms(self._pid) - before < QUIET_CPU_MS and not self._is_busy():
                 return True
         return False
 
@@ -64,13 +65,13 @@ class Meter:
         done = threading.Event()
         watcher = threading.Thread(target=self._watch_loop, args=(cost, done))
         began = time.monotonic()
-        before = self._cpu_ms()
+        before = cpu_ms(self._pid)
         watcher.start()
         try:
             yield cost
         finally:
             idle_ms = self._idle_ms_a_second * (time.monotonic() - began)
-            cost.cpu_ms += max(0, self._cpu_ms() - before - idle_ms)
+            cost.cpu_ms += max(0, cpu_ms(self._pid) - before - idle_ms)
             done.set()
             watcher.join()
 
@@ -83,18 +84,14 @@ class Meter:
         while not done.wait(POLL_SECONDS):
             if self._loop_ms() - latest < 1:
                 continue
-            self._probe.sendall(PING)
+            self._probe.ping()
             first = latest = self._loop_ms()
-            while not select.select([self._probe], [], [], 0)[0] and not done.is_set():
+            while not select.select([self._probe.socket], [], [], 0)[0] and not done.is_set():
                 cost.turn_ms = max(cost.turn_ms, latest - first)
-                select.select([self._probe], [], [], POLL_SECONDS)
+                select.select([self._probe.socket], [], [], POLL_SECONDS)
                 latest = self._loop_ms()
-            with suppress(BlockingIOError):
-                if not self._probe.recv(4_096):
-                    raise ConnectionError("the node has closed the probe's session")
-
-    def _cpu_ms(self) -> float:
-        return time.clock_gettime(self._clock) * 1e3
+            if select.select([self._probe.socket], [], [], 0)[0]:
+                self._probe.read()
 
     def _loop_ms(self) -> float:
         return int(self._loop_statistics.read_text().split()[0]) / 1e6

@@ -13,14 +13,14 @@ from typing import Any
 from driver import Driver, Session, new_id
 from meter import Meter
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "company"))
+sys.path += [str(Path(__file__).resolve().parents[1] / folder) for folder in ("", "company")]
 
+import harness
 from records import NAMES, Record, id_of, text
 
 PASSWORD = "correct horse battery"
 ISSUER_SECRET = "s" * 32
 ONLINE = 30
-RATES = [f"{kind}_per_second_user" for kind in ("messages", "bytes", "deliveries", "calls", "cold_rows")]
 SEQS = {"thread": 1, "poll": 2, "popular": 3}
 """The first messages of "everybody". All people have voted in the poll, and reacted to the popular message."""
 
@@ -89,7 +89,7 @@ class Scene(Driver):
             "hooks": [hook],
         }
         if not has_default_limits:
-            settings["limits"] = dict.fromkeys(RATES, 0)
+            settings["limits"] = harness.no_limits("messages", "bytes", "deliveries", "calls", "cold_rows")
             settings["timing"] = {"http_timeout_ms": 300_000, "proposal_timeout_ms": 300_000, "heartbeat_seconds": 3600}
         self.start(**settings)
 
@@ -97,7 +97,8 @@ class Scene(Driver):
         """Brings the first people online, and sets up the meter."""
         for name in self.people[:ONLINE]:
             self.sessions[self.ids[name]] = self._connections.enter_context(self.session(self.token_of(name)))
-        probe = self._connections.enter_context(self.bare_session(self.token_of("hermit")))
+        probe = harness.Session(self.node["client_port"], self.token_of("hermit"), "device_id=probe")
+        self._connections.enter_context(probe.socket)
         self.meter = Meter(self.pid(0), probe)
 
     def log_in(self, username: str) -> Person:
@@ -105,7 +106,7 @@ class Scene(Driver):
         return Person(login["user_id"], username, login["access_token"])
 
     def token_of(self, username: str) -> str:
-        return str(self.call("POST", "/api/server/tokens", {"user": username}, self.key)["access_token"])
+        return harness.mint_token(self.key, username, self.node["client_port"])
 
     def write(self, records: Iterable[Record]) -> str:
         """Returns the path of a new file for `roost import`."""

@@ -1,12 +1,11 @@
 #!/usr/bin/env python3
-"""Time and memory of `roost import --from`, for one chat that goes into a new cluster of three nodes on this machine.
-
-history.py PROGRAM [whatsapp|telegram|slack …] [MESSAGES …]      by default all three, with 100000 and 1000000
+"""Time and memory of `roost import --from telegram`, for one chat that goes into a new cluster of three nodes.
 
 One message in 20 is a reply, one in 50 has a reaction, and one in 100 was edited, where the format has those.
-Needs Linux, and 3 GB in the temporary directory for a million messages.
+`Benchmarks/growth` uses the exports of all three products.
 """
 
+import argparse
 import json
 import os
 import random
@@ -20,11 +19,10 @@ from itertools import groupby
 from pathlib import Path
 from typing import Any
 
-sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/Support"))
+sys.path.append(str(Path(__file__).resolve().parents[1]))
 
-from local_cluster import LocalCluster, local_nodes, write_cluster_json
+from harness import running_nodes
 
-PORT = 19_500
 TEXT = "shall we meet at the lake on Saturday or is Sunday better für alle 明天见 привет 🙂"
 WORDS = TEXT.split()
 
@@ -88,13 +86,11 @@ def slack(folder: Path, count: int, people: int) -> Path:
 FORMATS = {"whatsapp": whatsapp, "telegram": telegram, "slack": slack}
 
 
-def measure(program: str, product: str, count: int, folder: Path) -> None:
-    export = FORMATS[product](folder, count, people=20)
-    write_cluster_json(folder, local_nodes((f"n{n}" for n in range(3)), PORT), cluster="import")
-    with LocalCluster(folder, program, log="nowhere") as cluster:
-        cluster.up()
+def measure(program: str, count: int, folder: Path) -> None:
+    export = telegram(folder, count, people=20)
+    with running_nodes(program, folder):
         start = time.monotonic()
-        command = [program, "import", "--from", product, str(export), "--timezone", "UTC"]
+        command = [program, "import", "--config=cluster.json", "--from=telegram", str(export), "--timezone=UTC"]
         with (folder / "output").open("w") as output:
             job = subprocess.Popen(command, cwd=folder, stdout=output, stderr=output)
             _, status, usage = os.wait4(job.pid, 0)
@@ -102,13 +98,13 @@ def measure(program: str, product: str, count: int, folder: Path) -> None:
         if status != 0 or f"messages: {count}," not in (folder / "output").read_text():
             sys.exit((folder / "output").read_text())
         cpu = usage.ru_utime + usage.ru_stime
-        print(f"{product}: {count} messages in {seconds:.0f} s, {cpu:.0f} s of CPU, {usage.ru_maxrss >> 10} MB")
+        print(f"{count} messages in {seconds:.0f} s, {cpu:.0f} s of CPU, {usage.ru_maxrss >> 10} MB")
 
 
 if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    for name in [word for word in sys.argv[2:] if word in FORMATS] or list(FORMATS):
-        for size in [int(word) for word in sys.argv[2:] if word not in FORMATS] or [100_000, 1_000_000]:
-            with tempfile.TemporaryDirectory() as scratch:
-                measure(str(Path(sys.argv[1]).resolve()), name, size, Path(scratch))
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("program", type=os.path.abspath)
+    parser.add_argument("messages", type=int, nargs="?", default=100_000)
+    options = parser.parse_args()
+    with tempfile.TemporaryDirectory() as scratch:
+        measure(options.program, options.messages, Path(scratch))

@@ -1,184 +1,176 @@
-"""What streamed answers cost: how long a piece takes to a reader at another node, how many log entries an answer
-writes, and the delay of others' messages without and with many answers at once, by turns.
-"""
+"""Times the pieces of a streamed answer until they reach a reader at another node: alone, and among many answers."""
 
 import argparse
 import json
 import multiprocessing
+import os
 import select
+import statistics
+import sys
 import tempfile
 import time
 from multiprocessing.connection import Connection
-from typing import Any
+from pathlib import Path
 
-from harness import (
-    ADMIN_PORT,
-    Pair,
-    call,
-    cluster,
-    common_options,
-    compare,
-    give_way,
-    messages,
-    summary,
-)
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+
+from harness import NO_PINGS, BenchmarkError, User, running_nodes
 
 PIECE = "ten bytes "
 PIECES = 400
+PIECES_A_SECOND = 20
+MESSAGES_A_SECOND = 200
+"""Other users send these messages while the many answers stream."""
 
 
-class Answering(Pair):
-    seq = written = 0
+class Pair:
+    """A sender and a reader at another node, with their conversation and the answer that streams in it."""
 
-    def begin(self, **more: Any) -> None:
-        self.seq = self.written = 0
-        self.sender.send(self.id, "", **{"streaming": True} | more)
+    def __init__(self, node: int) -> None:
+        sender = User(node, "changes,streams")
+        reader = User(node + 1, "changes,streams")
+        self.id = sender.create_conversation("direct", [reader])
+        self.sender = sender.session
+        self.reader = reader.session
+        self.seq = 0
+        """The answer's seq once it is accepted, and 0 while there is no answer."""
+        self.written = 0
+        self.say_hello()
+
+    def say_hello(self) -> None:
+        self.sender.send(conversation_id=self.id, content="hello")
+        self.sender.expect("accepted")
+        self.reader.expect("message")
+
+    def begin(self) -> None:
+        self.written = 0
+        self.sender.send(conversation_id=self.id, content="", streaming=True)
 
     def append(self) -> None:
         place = f'"conversation_id":"{self.id}","seq":{self.seq},"offset":{self.written * len(PIECE)}'
         self.sender.write(f'{{"op":"append",{place},"text":"{PIECE}"}}')
         self.written += 1
 
-    def end(self, **more: Any) -> None:
-        self.sender.send(
-            self.id,
-            PIECE * self.written or "edited",
-            **{"op": "edit", "seq": self.seq, "done": True} | more,
-        )
+    def end(self) -> None:
+        content = PIECE * self.written or "edited"
+        self.sender.send(op="edit", conversation_id=self.id, seq=self.seq, content=content, done=True)
         self.seq = 0
 
-    def entries(self) -> int:
-        """Those of its partition, once the cursors have come to rest."""
-        time.sleep(2)
-        partition = call(ADMIN_PORT, f"/admin/conversations/{self.id}")["partition"]
-        return int(
-            next(
-                each["last_index"]
-                for each in call(ADMIN_PORT, "/admin/partitions")
-                if each["id"] == partition
-            )
-        )
 
-
-def one_answer(pair: Answering, streams: bool) -> list[float]:
-    """The delay of each piece. Unless it `streams`, it is a message that is edited as much later."""
-    before, delays = pair.entries(), []
-    pair.begin(streaming=streams)
+def one_answer(pair: Pair) -> list[float]:
+    """Returns the delay of each piece."""
+    pair.begin()
     pair.seq = pair.sender.expect("accepted")["seq"]
     pair.reader.expect("message")
+    delays = []
     for _ in range(PIECES):
-        if streams:
-            began = time.perf_counter()
-            pair.append()
-            pair.reader.expect("append")
-            delays.append(time.perf_counter() - began)
+        began = time.perf_counter()
+        pair.append()
+        pair.reader.expect("append")
+        delays.append(time.perf_counter() - began)
         time.sleep(0.01)
-    pair.end(done=streams)
-    pair.sender.expect("accepted")
-    pair.reader.expect("changed")
-    print(
-        f"log entries during {'an answer' if streams else 'a message and its edit'}: {pair.entries() - before}"
-    )
+    pair.end()
     return delays
 
 
-def load(options: argparse.Namespace, orders: Connection) -> None:
-    """For each order, streams the answers for so many seconds. One that ends is followed by the next."""
-    count, pace = options.answers, options.pace
-    pairs = [Answering(index) for index in range(count)]
-    sessions = {
-        each.socket.fileno(): (pair, each)
-        for pair in pairs
-        for each in (pair.sender, pair.reader)
-    }
+def many_answers(pairs: list[Pair], seconds: float) -> list[float]:
+    """Streams an answer in each pair, and the next when one ends. Returns the delays of a sample of the pieces."""
+    count = len(pairs)
+    sessions = {each.socket.fileno(): (pair, each) for pair in pairs for each in (pair.sender, pair.reader)}
     poll = select.epoll()
     for number in sessions:
         poll.register(number, select.EPOLLIN)
-    give_way(options)
-    orders.send("ready")
-    while seconds := orders.recv():
-        counts = {"written": 0, "read": 0, "errors": 0}
-        # The first answers differ in length, so that they do not all end at once.
-        lengths = {
-            pair: 1 + PIECES * index // count for index, pair in enumerate(pairs)
-        }
-        unanswered: dict[Answering, list[bool]] = {pair: [] for pair in pairs}
-        # For a sample of the answers: when each piece that is under way was written.
-        sample: dict[Answering, list[float]] = {
-            pair: [] for pair in pairs[:: max(1, count // 20)]
-        }
-        delays = []
-        began, turn = time.monotonic(), 0
-        while (now := time.monotonic() - began) < seconds or any(
-            pair.seq or unanswered[pair] for pair in pairs
-        ):
-            while turn < now * pace * count:
-                pair, turn = pairs[turn % count], turn + 1
-                if pair.seq and (pair.written >= lengths[pair] or now >= seconds):
-                    pair.end()
-                    unanswered[pair].append(False)
-                    lengths[pair] = PIECES
-                elif pair.seq:
-                    pair.append()
-                    counts["written"] += 1
-                    sample.get(pair, []).append(time.perf_counter())
-                elif not unanswered[pair] and now < seconds:
-                    pair.begin()
-                    unanswered[pair].append(True)
-            for number, _ in poll.poll(0):
-                pair, session = sessions[number]
-                for text in session.read():
-                    if b'"op":"append"' in text:
-                        counts["read"] += (pieces := text.count(PIECE.encode()))
-                        if pair in sample:
-                            delays += [
-                                time.perf_counter() - at for at in sample[pair][:pieces]
-                            ]
-                            del sample[pair][:pieces]
-                        continue
-                    frame = json.loads(text)
-                    counts["errors"] += frame["op"] == "error"
+    # The first answers differ in length, so that they do not all end at once.
+    lengths = {pair: 1 + PIECES * index // count for index, pair in enumerate(pairs)}
+    # For each frame that the node has not accepted yet, this says whether the frame begins an answer.
+    unanswered: dict[Pair, list[bool]] = {pair: [] for pair in pairs}
+    # For a sample of the answers, this says when each piece that is under way was written.
+    sample: dict[Pair, list[float]] = {pair: [] for pair in pairs[:: max(1, count // 20)]}
+    delays = []
+    began = time.monotonic()
+    turn = 0
+    while (now := time.monotonic() - began) < seconds or any(pair.seq or unanswered[pair] for pair in pairs):
+        if now > seconds + 120:
+            raise BenchmarkError("the answers have not ended")
+        while turn < now * PIECES_A_SECOND * count:
+            pair = pairs[turn % count]
+            turn += 1
+            if pair.seq and (pair.written >= lengths[pair] or now >= seconds):
+                pair.end()
+                unanswered[pair].append(False)
+                lengths[pair] = PIECES
+            elif pair.seq:
+                pair.append()
+                sample.get(pair, []).append(time.perf_counter())
+            elif not unanswered[pair] and now < seconds:
+                pair.begin()
+                unanswered[pair].append(True)
+        for number, _ in poll.poll(0):
+            pair, session = sessions[number]
+            for text in session.read():
+                if b'"op":"append"' in text:
+                    if pair in sample:
+                        pieces = text.count(PIECE.encode())
+                        delays += [time.perf_counter() - at for at in sample[pair][:pieces]]
+                        del sample[pair][:pieces]
+                    continue
+                frame = json.loads(text)
+                if frame["op"] == "error":
+                    print(f"a node has answered {frame}", file=sys.stderr)
+                if "n" in frame:
+                    session.write({"op": "ack", "n": frame["n"]})
+                elif "id" in frame and unanswered[pair].pop(0):
+                    pair.seq = frame.get("seq", 0)
+        time.sleep(0.001)
+    return delays
+
+
+def stream(options: argparse.Namespace, parent: Connection) -> None:
+    """This process stands for other machines, so it gets only the CPU time that is left over."""
+    pairs = [Pair(index) for index in range(options.answers)]
+    os.sched_setscheduler(0, os.SCHED_IDLE, os.sched_param(0))
+    parent.send("ready")
+    report(f"{options.answers} answers at once", many_answers(pairs, options.seconds))
+
+
+def chat(pairs: list[Pair], seconds: float) -> None:
+    """Sends ordinary messages at a steady rate, and acknowledges them."""
+    sessions = {each.socket: each for pair in pairs for each in (pair.sender, pair.reader)}
+    began = time.monotonic()
+    for number in range(int(seconds * MESSAGES_A_SECOND)):
+        while (pause := began + number / MESSAGES_A_SECOND - time.monotonic()) > 0:
+            for ready in select.select(list(sessions), [], [], pause)[0]:
+                for frame in map(json.loads, sessions[ready].read()):
                     if "n" in frame:
-                        session.write({"op": "ack", "n": frame["n"]})
-                    elif "id" in frame and unanswered[pair].pop(0):
-                        pair.seq = frame.get("seq", 0)
-            time.sleep(0.001)
-        orders.send(f"pieces {counts}, their delay: {summary(delays)}")
+                        sessions[ready].write({"op": "ack", "n": frame["n"]})
+        pair = pairs[number % len(pairs)]
+        pair.sender.send(conversation_id=pair.id, content="hello")
 
 
-def measure(options: argparse.Namespace) -> None:
-    print(
-        f"a piece to a reader at another node: {summary(one_answer(Answering(0), streams=True))}"
-    )
-    one_answer(Answering(0), streams=False)
-    pairs = [Pair(index) for index in range(12)]
-    orders, theirs = multiprocessing.Pipe()
-    multiprocessing.Process(target=load, args=(options, theirs), daemon=True).start()
-    theirs.close()
-    orders.recv()
-    without, beside = [], []
-    for _ in range(options.rounds):
-        time.sleep(2)
-        without += (
-            delays := messages(pairs, options.seconds, options.rate, until="message")
-        )
-        print(f"without: {summary(delays)}")
-        orders.send(options.seconds + 2.5)
-        time.sleep(2)
-        beside += (
-            delays := messages(pairs, options.seconds, options.rate, until="message")
-        )
-        print(f"with:    {summary(delays)}; {orders.recv()}", flush=True)
-    orders.send(0)
-    print(compare(without, beside))
+def report(what: str, delays: list[float]) -> None:
+    percentiles = statistics.quantiles(delays, n=100)
+    print(f"{what}: median {percentiles[49] * 1e3:.2f} ms, p99 {percentiles[98] * 1e3:.2f} ms", flush=True)
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("program")
+    parser.add_argument("--answers", type=int, default=500, help="that stream at once")
+    parser.add_argument("--seconds", type=float, default=12.5, help="for which they stream")
+    options = parser.parse_args()
+    with tempfile.TemporaryDirectory() as directory, running_nodes(options.program, Path(directory), timing=NO_PINGS):
+        time.sleep(5)  # The leaders spread over the nodes.
+        report("one answer", one_answer(Pair(0)))
+        pairs = [Pair(index) for index in range(12)]
+        ours, theirs = multiprocessing.Pipe()
+        streamer = multiprocessing.Process(target=stream, args=(options, theirs), daemon=True)
+        streamer.start()
+        theirs.close()
+        ours.recv()
+        chat(pairs, options.seconds)
+        streamer.join()
+    sys.exit(streamer.exitcode)
 
 
 if __name__ == "__main__":
-    parser = common_options(__doc__)
-    parser.add_argument("--answers", type=int, default=500, help="at once")
-    parser.add_argument(
-        "--pace", type=float, default=20, help="pieces a second of each"
-    )
-    arguments = parser.parse_args()
-    with tempfile.TemporaryDirectory() as folder, cluster(arguments.program, folder):
-        measure(arguments)
+    main()

@@ -2,11 +2,17 @@
 
 import asyncio
 import statistics
+import sys
 import time
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass
 from itertools import count, starmap
+from pathlib import Path
 from typing import NamedTuple, Protocol
+
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+
+from harness import cpu_ms
 
 CONTENT_BYTES = 256
 SETTLE_SECONDS = 8
@@ -163,5 +169,5 @@ class Driver:
         return self._server_cpu() - before
 
     def _server_cpu(self) -> float:
-        """In seconds. The clock of a process is numbered as by clock_getcpuclockid."""
-        return sum(time.clock_gettime(~pid << 3 | 2) for pid in self._system.pids)
+        """In seconds."""
+        return cpu_ms(*self._system.pids) / 1e3
