@@ -57,6 +57,12 @@ let jemalloc: [LinkerSetting] = [.linkedLibrary("jemalloc")]
 // jemalloc is built for one page size, and other processors have several.
 let jemalloc: [LinkerSetting] = []
 #endif
+#if os(Linux)
+let webPlugins: [Target.PluginUsage] = ["BuildWebFiles"]
+#else
+// Only the server has web pages, and Xcode would ask the developer of an app to trust the plugin.
+let webPlugins: [Target.PluginUsage] = []
+#endif
 let apple: [Platform] = [.iOS, .macOS, .macCatalyst, .tvOS, .visionOS]
 let appleTLS: Target.Dependency = .product(name: "NIOSSL", package: "swift-nio-ssl", condition: .when(platforms: apple))
 
@@ -122,7 +128,8 @@ let package = Package(
         .systemLibrary(name: "CQRCodeGen", providers: [.apt(["libqrcodegen-dev"])]),
         .target(name: "CEmojiNames"),
         .target(name: "CZip", linkerSettings: [.linkedLibrary("z")]),
-        .target(name: "WebFiles"),
+        .plugin(name: "BuildWebFiles", capability: .buildTool(), path: "Web/plugin"),
+        .target(name: "WebFiles", swiftSettings: unoptimised, plugins: webPlugins),
         .target(name: "CAllocator", publicHeadersPath: ".", linkerSettings: jemalloc + [.linkedLibrary("sqlite3")]),
         .target(
             name: "RoostServer",

@@ -1,5 +1,6 @@
 import Foundation
 import NIOConcurrencyHelpers
+import NIOCore
 import RoostChat
 import RoostModel
 import RoostNode
@@ -18,7 +19,7 @@ private let anyID: String = "0198c0de-0000-7000-8000-000000000001"
     ]
 
     private func changingRoutes(in file: String) throws -> [(method: String, path: String, schemes: [String])] {
-        let data = try #require(WebSource.program.original("Web/reference/\(file)"))
+        let data = Data(try #require(WebSource.program.file("Web/reference/\(file)")).bytes.readableBytesView)
         let document = try #require(try JSONSerialization.jsonObject(with: data) as? [String: Any])
         var routes: [(method: String, path: String, schemes: [String])] = []
         for (path, methods) in try #require(document["paths"] as? [String: [String: [String: Any]]]) {

@@ -109,44 +109,20 @@ import Testing
         }
     }
 
-    @Test func scriptsLoseTheirDocCommentsAndKeepTheirLines() {
-        let script = Array("/**\n * Why.\n */\nf('/** text */',\n  /** @type {T} */ x, /** @type {U} */ (y))\n".utf8)
-        let file = script.withUnsafeBytes { WebFile(path: "a.js", bytes: $0) }
-        #expect(String(buffer: file.bytes) == "\n\n\nf('/** text */',\n x,  (y))\n")
-    }
-
-    @Test func scriptsLoseLineCommentsAndIndentation() {
-        let script = Array("// Why.\nif (a) {\n  f('http://b') // stays\n}\n".utf8)
-        let file = script.withUnsafeBytes { WebFile(path: "a.js", bytes: $0) }
-        #expect(String(buffer: file.bytes) == "\nif (a) {\nf('http://b') // stays\n}\n")
-    }
-
-    @Test func theClientsModulesAreJoinedWhereTheirFormsAreKnown() {
-        var files = [
-            "a/main.js": "export { f } from './lib/f.js'\nimport './lib/n.js'",
-            "a/lib/f.js": "import { n as m } from './n.js'\nexport function f() { return m }",
-            "a/lib/n.js": "export const n = 1",
-        ]
-        func joined() -> String? { ScriptBundle.text(of: "a/main.js") { [files] in files[$0] } }
-        #expect(
-            joined() == """
-                const $1 = (() => {\nconst n = 1\nreturn { n }\n})();
-                const $0 = (() => {\nconst { n : m } = $1;\nfunction f() { return m }\nreturn { f }\n})();
-                export const { f } = $0;\n
-                """)
-        for other in ["export let n = 1", "import './f.js'", "import './gone.js'", "import fs from 'node:fs'"] {
-            files["a/lib/n.js"] = other
-            #expect(joined() == nil, "\(other)")
+    @Test func onlyTheFolderOfTheProgramsVersionIsCachedForever() async throws {
+        try await TestServer.run { server in
+            let connection = try await server.connect()
+            let page = try await get("/", "", connection)
+            let folder = try #require(page.text.firstMatch(of: /v\/[0-9a-f]{12}\//)).output
+            #expect(page.headers["cache-control"] == "no-cache")
+            #expect(page.text.contains("href=\"manifest.webmanifest\""))
+            for name in ["app.js", "client.js", "styles/base.css", "icons/192.png", "marked.min.js"] {
+                let versioned = try await get("/\(folder)\(name)", "", connection)
+                #expect(versioned.headers["cache-control"]?.contains("immutable") == true, "\(name)")
+                #expect(try await get("/\(name)", "", connection).headers["cache-control"] == "no-cache", "\(name)")
+                #expect(try await get("/v/000000000000/\(name)", "", connection).status == 404, "\(name)")
+            }
         }
-        #expect(WebSource.program.file("Clients/JavaScript/client.js").map { String(buffer: $0.bytes).first } == "c")
-    }
-
-    @Test func aStylesheetContainsThoseThatItImports() {
-        let sources: [String: String] = [
-            "s/all.css": "@import \"a.css\";\n@import \"gone.css\";\nb{}", "s/a.css": "/* Why. */\na{}",
-        ]
-        let joined: WebFile? = WebSource.embedding(sources.mapValues { Data($0.utf8) }).file("s/all.css")
-        #expect(joined.map { String(buffer: $0.bytes) } == "\na{}\n@import \"gone.css\";\nb{}")
     }
 
     @Test func pagesAreCompressed() async throws {

@@ -30,6 +30,7 @@ import Testing
         // Neither the node nor the server knows SQL, so they need not wait for `RoostStorage` to be compiled.
         ("RoostNode", chat.union(["RoostStorageAPI"]), collections.union(["Logging", "Synchronization"])),
         ("RoostSimulation", node, collections.union(["HeapModule", "Logging", "Synchronization"])),
+        ("WebFiles", [], []),
         ("RoostTLS", [], ["COpenSSL", "NIOCore", "NIOPosix", "NIOTLS", "Foundation", "Synchronization"]),
         ("RoostHTTP", ["RoostTLS"], ["NIOCore", "NIOPosix", "NIOHTTP1", "NIOSSL", "Foundation", "Synchronization"]),
         ("RoostImport", ["RoostModel"], ["Foundation", "CEmojiNames", "CZip", "NIOCore"]),
@@ -107,7 +108,7 @@ import Testing
     /// What a target imports it declares: what another target happens to bring along may go away with it. What it
     /// declares and does not import costs everybody who builds it.
     @Test func everyTargetDeclaresWhatItImports() throws {
-        let ofC: Set<String> = ["WebFiles", "CEmojiNames", "CZip", "CAllocator", "CChecksum"]
+        let ofC: Set<String> = ["CEmojiNames", "CZip", "CAllocator", "CChecksum"]
         let targets = try Manifest.targets().filter { !ofC.contains($0.name) }
         #expect(Set(targets.map(\.name)) == Set((SourceTree.sources + SourceTree.tests).map(\.module)))
         for target in targets {

@@ -16,7 +16,10 @@ function storage(name) {
   }
 }
 
-/** The address of the chat's own files. For the built-in page, it ends with their version. */
+/**
+ * The address of the chat's own files. For the built-in page, it ends with their version. Other modules must not use
+ * their own address, because the build moves them into chunks in this folder.
+ */
 export const FILES = new URL('.', import.meta.url).href
 /** The address of the node that has served the chat. It may have a path. */
 export const HERE = FILES.replace(/v\/[\da-f]{12}\/$/, '')

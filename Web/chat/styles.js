@@ -14,11 +14,13 @@ let added = ''
 /** @type {Map<string, CSSStyleSheet>} All elements with a theme share its sheet. */
 const sheets = new Map()
 
-/** @param {string} name */
+/** @param {string} name @returns {Promise<string>} */
 async function fetchStyles(name) {
   const answer = await fetch(`${FILES}styles/${name}.css`)
   if (!answer.ok) throw new Error(`status ${answer.status}`)
-  return answer.text()
+  // A shadow root ignores `@import`. The build resolves it, but `--web-dir` serves the files as they are.
+  const parts = (await answer.text()).split(/^@import "(.+)\.css";$/m)
+  return (await Promise.all(parts.map((part, index) => index % 2 ? fetchStyles(part) : part))).join('')
 }
 
 export async function loadStyles() {

@@ -1,5 +1,5 @@
-// An open thread. It is loaded on demand, and is given what it needs of the other modules: where a node has joined
-// those into one script, an import would load a second copy.
+// An open thread. It is loaded on demand, and is given what it needs of the other modules: where those are bundled
+// into one script, an import would load a second copy.
 
 import { mayChangeThreads, repeater } from './repeater.js'
 

@@ -1,4 +1,4 @@
-// This module is loaded on demand. It imports nothing, because it would get a second copy beside the joined client.
+// This module is loaded on demand. It imports nothing, because it would get a second copy beside the bundled client.
 
 /**
  * @typedef {import('./core.js').Core} Core

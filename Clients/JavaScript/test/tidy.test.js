@@ -8,12 +8,6 @@ const ofCalls = readdirSync(new URL('client/calls', root)).map(name => `calls/${
 const text = name => readFileSync(new URL(name, root), 'utf8')
 
 suite('the sources', () => {
-  test('are all asked for by client.js, but what is for Node alone or for modules that are loaded on demand', () => {
-    const named = [...text('client.js').matchAll(/'\.\/client\/(.+)'/g)].map(([, name]) => name)
-    const wanted = files.filter(name => !name.startsWith('node-'))
-    assert.deepEqual(named.sort(), [...wanted, 'calls/calls.js'].sort())
-  })
-
   test('decide without clocks, sockets and chance where they should', () => {
     for (const name of ['session', 'outbox', 'unsent', 'inbox', 'backoff', 'nodes', 'state', 'recent', 'timeline', 'copies', 'conversation-copies', 'own-changes', 'reading', 'pending', 'calls/call-machine', 'calls/call-timers', 'calls/signals']) {
       const [found] = text(`client/${name}.js`).match(/setTimeout|performance|Math\.random\(|fetch|WebSocket|Date\.now\(/) ?? []

@@ -1,4 +1,5 @@
 internal import Foundation
+internal import NIOCore
 internal import NIOHTTP1
 internal import RoostProtocol
 
@@ -15,8 +16,8 @@ struct APIDescription: Sendable {
 
     /// - Parameter path: the document's path from the repository's root.
     init(_ path: String, in source: WebSource) {
-        guard let document = source.original(path) else { return }
-        routes = document.withUnsafeBytes { (bytes: UnsafeRawBufferPointer) -> [String: RouteKeys] in
+        guard let document = source.file(path)?.bytes else { return }
+        routes = document.withUnsafeReadableBytes { (bytes: UnsafeRawBufferPointer) -> [String: RouteKeys] in
             guard let root = try? JSONNode.root(of: bytes) else { return [:] }
             let top = root.byName
             let reader = Reader(components: top["components"])

@@ -6,7 +6,9 @@ struct WebPages: Sendable {
     /// Maps path prefixes to folders of the repository or of a Debian package. The first match wins.
     private let folders: [(path: String, folder: String)]
     private let headers: HTTPHeaders
-    private var versioned: VersionedChat?
+    /// The folder of the web chat's version, such as `v/0123456789ab/`. Browsers may cache its files forever: see
+    /// docs/internals/decisions/0066-the-chat-opens-from-the-device.md.
+    private var versionPrefix: String?
 
     /// The web client and its SDK. The policy allows other hosts, because the client also uses other nodes.
     static func chat(_ source: WebSource) -> WebPages {
@@ -19,7 +21,7 @@ struct WebPages: Sendable {
                 ("/openapi.json", "Web/reference"), ("/asyncapi.json", "Web/reference"), ("/", "Web/chat"),
             ],
             policy: "connect-src http: https: ws: wss:; img-src http: https: blob: data:; media-src http: https: blob:")
-        if case .embedded(_, let chat, _) = source { pages.versioned = chat }
+        if case .embedded(_, let version) = source { pages.versionPrefix = "v/\(version)/" }
         return pages
     }
 
@@ -56,13 +58,15 @@ struct WebPages: Sendable {
     func file(at target: Substring) -> WebFile? {
         let path: Substring = withoutVersion(target) ?? target
         guard let place = folders.first(where: { path.hasPrefix($0.path) }) else { return nil }
-        let name: String = "\(place.folder)\(path)\(path.last == "/" ? "index.html" : "")"
-        return (path != target || path == "/" ? versioned?.file(name) : nil) ?? source.file(name)
+        let name: String = "\(path)\(path.last == "/" ? "index.html" : "")"
+        // The page and its scripts have a bundled form. Other files are the same with and without a version.
+        let isVersioned: Bool = versionPrefix != nil && (path != target || path == "/")
+        return (isVersioned ? source.file("versioned\(name)") : nil) ?? source.file(place.folder + name)
     }
 
     /// Nil unless the path is in the folder of this version.
     private func withoutVersion(_ path: Substring) -> Substring? {
-        versioned.flatMap { path.dropFirst().hasPrefix($0.prefix) ? path.dropFirst($0.prefix.count) : nil }
+        versionPrefix.flatMap { path.dropFirst().hasPrefix($0) ? path.dropFirst($0.count) : nil }
     }
 }
 

@@ -1,12 +1,13 @@
 import { element } from '../dom.js'
 import { LOAD_PATIENCE_MS, nextMessage, startWorker } from '../start-worker.js'
+import { FILES } from '../storage.js'
 import { grammarOf } from './languages.js'
 
 /** @typedef {import('./runs.js').Run} Run */
 
 export const styles = 'code'
 
-const SCRIPT = new URL('worker.js', import.meta.url)
+const SCRIPT = new URL('code/worker.js', FILES)
 const PATIENCE_MS = 3000
 /** The code after this many characters stays plain. */
 const MAX_LENGTH = 50_000

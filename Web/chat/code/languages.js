@@ -1,8 +1,8 @@
 const SCRIPT = ['markup', 'clike', 'javascript']
 
 /**
- * The grammars of Prism, each with the files that must run before it. `Web/embed` names the same files. Markup comes
- * before styles and scripts, because those add themselves to it.
+ * The grammars of Prism, each with the files that must run before it. `Web/build` takes the names from this
+ * file. Markup comes before styles and scripts, because those add themselves to it.
  * @type {Record<string, string[]>}
  */
 const NEEDS = {

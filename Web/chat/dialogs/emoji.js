@@ -1,5 +1,5 @@
 import { language } from '../language.js'
-import { keep, onDevice, own } from '../storage.js'
+import { FILES, keep, onDevice, own } from '../storage.js'
 import { searchable } from '../text/names.js'
 
 /**
@@ -23,7 +23,7 @@ export const loadEmoji = () => loading ??= fetchEmoji().catch(error => {
 
 async function fetchEmoji() {
   /** @type {Entry[][]} */
-  const groups = await (await fetch(new URL(`../emoji/${language}.json`, import.meta.url))).json()
+  const groups = await (await fetch(`${FILES}emoji/${language}.json`)).json()
   const canDraw = drawable()
   return groups.map(group => group.filter(([emoji]) => canDraw(emoji)))
 }

@@ -1,6 +1,6 @@
 import { explain } from '../errors.js'
 import { note } from '../notes.js'
-import { keep, onDevice, own } from '../storage.js'
+import { FILES, keep, onDevice, own } from '../storage.js'
 import { addStyles } from '../styles.js'
 import { updateNow } from '../updates.js'
 
@@ -54,7 +54,7 @@ export function load(name) {
 
 async function fetchModule(name) {
   const failed = failures.get(name) ?? 0
-  const module = await import(`./${name}.js${failed ? `?${failed}` : ''}`).catch(error => {
+  const module = await import(`${FILES}dialogs/${name}.js${failed ? `?${failed}` : ''}`).catch(error => {
     failures.set(name, failed + 1)
     throw error
   })

@@ -1,9 +1,10 @@
 import { nextMessage, startWorker, trusted } from '../start-worker.js'
+import { FILES } from '../storage.js'
 
 /** A long answer takes the parser some milliseconds. A text that takes longer goes to a second worker. */
 const [FIRST_PATIENCE_MS, PATIENCE_MS] = [150, 3000]
 const MAX_ENTITIES = 200
-const SCRIPT = new URL('worker.js', import.meta.url)
+const SCRIPT = new URL('markdown/worker.js', FILES)
 
 /**
  * @typedef {() => Omit<import('./read.js').Question, 'entities'> | undefined} Question

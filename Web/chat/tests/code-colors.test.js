@@ -17,11 +17,6 @@ function runsIn(text, grammar) {
   return runsOf(context.Prism.tokenize(text, context.Prism.languages[grammar]))
 }
 
-test('the program embeds exactly the files that the grammars need', () => {
-  const embedded = read('../../../Sources/WebFiles/files.c').match(/(?<=#embed ".*\/)prism-[^"]+/g)
-  assert.deepEqual(embedded.sort(), [...new Set(GRAMMARS.flatMap(filesOf))].sort())
-})
-
 test('each grammar loads by itself, and its runs cover the text with colours that have a style', () => {
   const text = 'FROM x\n# 日本 😀\nif (a) { return "<b>" + 12 } // نص\n<p id="a">\n- old\nkey = 1\n'
   const styles = read('../styles/code.css')

@@ -147,7 +147,7 @@ describe('phones, bad connections and plain HTTP', { skip, timeout: 600_000 }, (
     // The browser looks for new versions of the root's worker by itself.
     assert.deepEqual(proxy.asked.filter(path => !path.startsWith('/files/chat/') && path !== '/worker.js'), [])
     const kept = await page.run(async () => (await (await caches.open('roost')).keys()).map(({ url }) => url))
-    const hasClient = kept.some(url => url.startsWith(`${here}v/`) && url.endsWith('/client.js'))
+    const hasClient = kept.some(url => url.startsWith(`${here}v/`) && url.endsWith('/chunk-app.js'))
     assert.deepEqual([hasClient, kept.filter(url => /api|chat\/files/.test(url))], [true, []])
 
     await page.visit(root)

@@ -111,14 +111,14 @@ describe('getting people in', { skip, timeout: 600_000 }, () => {
     const visitor = await Browser.open('about:blank')
     context.after(() => Promise.all([visitor.close(), proxy.stop()]))
     const visits = () => proxy.asked.filter(path => path === '/').length
-    proxy.fails = path => path.endsWith('/storage.js')
+    proxy.fails = path => path.endsWith('/chunk-app.js')
     await visitor.visit(proxy.url)
     await eventually(() => visits() === 2)
     await visitor.until(() => $('#stuck')?.checkVisibility({ visibilityProperty: true }))
     assert.equal(visits(), 2)
 
     const { code } = await (await bob.createGroup({ name: 'Band', people: [] })).invites.create()
-    proxy.fails = path => path.endsWith('/storage.js') && visits() === 3
+    proxy.fails = path => path.endsWith('/chunk-app.js') && visits() === 3
     await visitor.visit('about:blank')
     await visitor.visit(`${proxy.url}/#invite=${code}`)
     // The page that has started also asks whether there is a newer one.

@@ -196,6 +196,7 @@ describe('pictures on the device', { skip, timeout: 600_000 }, () => {
     assert.deepEqual(keys.filter(key => !OF_THE_DEVICE.includes(key)), [])
     assert.deepEqual(records, [])
     const paths = cached.map(url => new URL(url).pathname.replace(/^\/(v\/\w+\/)?/, ''))
+      .map(path => path.replace(/^chunk-(.+)(?=\.js$)/, (_, module) => module.replaceAll('.', '/')))
     const isOfThePage = path => ['nodes', 'language', 'folder', 'user'].includes(path) || path.endsWith('.min.js') ||
       [path, `../../Clients/JavaScript/${path}`].some(file => existsSync(new URL(file, folder)))
     assert.deepEqual(paths.filter(path => !isOfThePage(path)), [])

@@ -22,7 +22,7 @@ suite('versions of the page', { skip }, () => {
   after(() => Promise.all([proxy?.stop(), scene?.stop()]))
 
   test('the first screen is joined, and no module runs twice', async () => {
-    assert.deepEqual(proxy.asked.filter(path => /\/(dom|chat-view|element)\.js/.test(path)), [])
+    assert.deepEqual(proxy.asked.filter(path => /[/.-](dom|chat-view|element|client)\.js/.test(path)), [])
     assert.ok(await page.run(async () => (await import('/element.js')).RoostChat === customElements.get('roost-chat')))
   })
 
@@ -52,7 +52,7 @@ suite('versions of the page', { skip }, () => {
     proxy.asked.length = 0
     await page.reload()
     await page.see('roost-message', 'At noon?')
-    assert.deepEqual(proxy.asked.filter(path => /\/(app|client|messenger)\./.test(path)), [])
+    assert.deepEqual(proxy.asked.filter(path => /\/(chunk-)?(app|client|messenger)\./.test(path)), [])
   })
 
   test('an update keeps the reading position', async () => {
@@ -94,8 +94,11 @@ suite('versions of the page', { skip }, () => {
     await page.until(async () => (await import('/roost.js')).roost.status === 'online')
     await page.run(() => {
       const start = setTimeout
+      // The check is the function that is due after 15 seconds, and again after five minutes.
+      const dueSoon = new Set()
       globalThis.setTimeout = (work, delay, ...more) => {
-        if (work.name === 'check' && delay === 300_000) globalThis.checkLater = work
+        if (delay === 15_000) dueSoon.add(work)
+        if (delay === 300_000 && dueSoon.has(work)) globalThis.checkLater = work
         return start(work, delay, ...more)
       }
     })

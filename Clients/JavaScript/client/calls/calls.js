@@ -1,4 +1,4 @@
-// Loaded on demand. It is given `RoostError`, since a node joins that class into `client.js`.
+// Loaded on demand. It is given `RoostError`, since the build bundles that class into `client.js`.
 
 import { newId } from '../ids.js'
 import { CallMachine } from './call-machine.js'

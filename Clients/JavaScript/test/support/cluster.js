@@ -140,7 +140,7 @@ export class Cluster extends LocalCluster {
     this.urls = nodes.map((_, index) => this.url(index))
     this.adminURLs = nodes.map((_, index) => this.adminURL(index))
     const file = join(this.directory, 'cluster.json')
-    // Only the built-in pages are joined and have a version, as users get them.
+    // Only the built-in pages are bundled and have a version, as users get them.
     const pages = process.env.ROOST_WEB_DIR ? ['--web-dir', repository] : []
     const options = ['--config', file, ...pages, '--log-level', 'warning']
     this.process = this.startProcess(binary, ['up', ...options])
