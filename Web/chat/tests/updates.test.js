@@ -21,7 +21,7 @@ suite('versions of the page', { skip }, () => {
   })
   after(() => Promise.all([proxy?.stop(), scene?.stop()]))
 
-  test('the first screen is joined, and no module runs twice', async () => {
+  test('the first screen is bundled, and no module runs twice', async () => {
     assert.deepEqual(proxy.asked.filter(path => /[/.-](dom|chat-view|element|client)\.js/.test(path)), [])
     assert.ok(await page.run(async () => (await import('/element.js')).RoostChat === customElements.get('roost-chat')))
   })

@@ -81,7 +81,7 @@ export class Phone {
 
 /** Starts a cluster in which Ann and Bob have a chat. `open` gives one of them a device that shows it. */
 export async function startPhones(port, nodes, calls) {
-  // These nodes join the SDK's files anew for each browser, which takes seconds on a busy machine.
+  // With several browsers, a busy machine can take seconds to answer.
   const timing = { http_timeout_ms: 60_000 }
   const cluster = await Cluster.start(port, { nodes, config: { partitions: 2, timing, calls } })
   const [ann, bob] = await Promise.all(['ann', 'bob'].map(name => signUp(cluster.urls, name)))
