@@ -23,10 +23,10 @@ describe('two people', { skip, timeout: 600_000 }, () => {
     await cluster?.stop()
   })
 
-  test('load less than 200 kB', async () => {
+  test('load less than 160 kB', async () => {
     await alice.run(async () => void await navigator.serviceWorker.ready) // it is registered last
     const bytes = await alice.loadedBytes()
-    assert.ok(bytes > 10_000 && bytes < 200_000, `${bytes} bytes`)
+    assert.ok(bytes > 10_000 && bytes < 160_000, `${bytes} bytes`)
   })
 
   test('find each other, write, and see that it is read', async () => {

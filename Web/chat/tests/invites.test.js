@@ -84,7 +84,7 @@ describe('getting people in', { skip, timeout: 600_000 }, () => {
     await page.until(id => location.hash === `#${id}`, chat.id)
   })
 
-  test('a newcomer ends in the group although the node is killed after the sign-up, within 200 kB', async context => {
+  test('a newcomer ends in the group although the node is killed after the sign-up, within 160 kB', async context => {
     const chat = await bob.createGroup({ name: 'رحلة', people: [] })
     await chat.setRules({ history: 'all' })
     await chat.send('before you came')
@@ -103,7 +103,7 @@ describe('getting people in', { skip, timeout: 600_000 }, () => {
     // Arabic is the largest language.
     await guest.run(async () => void await navigator.serviceWorker.ready)
     const bytes = await guest.loadedBytes()
-    assert.ok(bytes < 200_000, `${bytes} bytes`)
+    assert.ok(bytes < 160_000, `${bytes} bytes`)
   })
 
   test('a first visit gets a script that failed by reloading once, and then says what to do', async context => {
