@@ -43,13 +43,6 @@ extension History {
     /// that the repetitions stay a small share of the work.
     private static let messagesPerMember = 8
     private static let maxReacting = 1_024
-    private static let types = [
-        "jpg": "image/jpeg", "jpeg": "image/jpeg", "png": "image/png", "gif": "image/gif", "webp": "image/webp",
-        "heic": "image/heic", "mp4": "video/mp4", "mov": "video/quicktime", "webm": "video/webm", "3gp": "video/3gpp",
-        "mp3": "audio/mpeg", "m4a": "audio/mp4", "aac": "audio/aac", "ogg": "audio/ogg", "opus": "audio/ogg",
-        "wav": "audio/wav", "pdf": "application/pdf", "zip": "application/zip", "txt": "text/plain",
-        "vcf": "text/vcard",
-    ]
 
     /// Returns the records of the placeholder accounts, which stand for the export's people. They have no password, and
     /// their `created_at` is 0, unlike that of anybody who signs up.
@@ -263,12 +256,11 @@ extension History {
             // same id, which must not get this file.
             let fileID = UUID128.derived(
                 "\(id) \(index) \(draft.time) \(people[draft.sender].key) \(file.size) \(file.path.lastPart)")
-            let ending = file.path.split(separator: ".").last?.lowercased() ?? ""
             let given = file.type.flatMap {
                 $0.utf8.count < 200 && $0.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7f } ? $0 : nil
             }
             var item = #"{"file_id":"\#(fileID)","name":\#(JSON.quoted(file.path.lastPart)),"size":\#(file.size)"#
-            item += #","type":\#(JSON.quoted(given ?? Self.types[ending] ?? "application/octet-stream"))"#
+            item += #","type":\#(JSON.quoted(given ?? MediaType.of(fileNamed: file.path)))"#
             for (field, value) in [("width", file.width), ("height", file.height), ("duration", file.seconds)] {
                 if let value, (1..<1_000_000).contains(value) { item += #","\#(field)":\#(value)"# }
             }

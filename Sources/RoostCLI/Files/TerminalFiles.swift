@@ -7,17 +7,10 @@ struct TerminalFiles {
     let client: RoostClient
     let token: String
 
-    private static let types = [
-        "jpg": "image/jpeg", "jpeg": "image/jpeg", "png": "image/png", "gif": "image/gif", "webp": "image/webp",
-        "avif": "image/avif", "svg": "image/svg+xml", "mp3": "audio/mpeg", "m4a": "audio/mp4", "ogg": "audio/ogg",
-        "wav": "audio/wav", "mp4": "video/mp4", "mov": "video/quicktime", "webm": "video/webm",
-        "pdf": "application/pdf", "zip": "application/zip", "json": "application/json", "txt": "text/plain",
-    ]
-
     func upload(_ path: String) async throws(RoostError) -> Attachment {
         let url = URL(fileURLWithPath: path.hasPrefix("~/") ? NSHomeDirectory() + path.dropFirst() : path)
         guard let data = try? Data(contentsOf: url) else { throw RoostError(.invalidField, "\(path) can't be read") }
-        let type = Self.types[url.pathExtension.lowercased()] ?? "application/octet-stream"
+        let type = MediaType.of(fileNamed: path)
         return try await client.upload(Array(data), name: url.lastPathComponent, type: type, token: token)
     }
 

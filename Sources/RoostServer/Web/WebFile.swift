@@ -3,6 +3,7 @@ internal import Crypto
 internal import Foundation
 internal import NIOConcurrencyHelpers
 internal import NIOCore
+internal import RoostModel
 
 /// A file for browsers, ready to be sent.
 package struct WebFile: Sendable {
@@ -12,12 +13,6 @@ package struct WebFile: Sendable {
     let bytes: ByteBuffer
     /// Nil if compression would not make the file smaller.
     let gzipped: ByteBuffer?
-
-    private static let types = [
-        "html": "text/html; charset=utf-8", "css": "text/css; charset=utf-8", "js": "text/javascript; charset=utf-8",
-        "json": "application/json", "webmanifest": "application/manifest+json", "svg": "image/svg+xml",
-        "png": "image/png", "ico": "image/x-icon", "woff2": "font/woff2", "txt": "text/plain; charset=utf-8",
-    ]
 
     package init(path: String, bytes source: UnsafeRawBufferPointer) {
         let bytes = Array(source)
@@ -40,8 +35,8 @@ package struct WebFile: Sendable {
     }
 
     private init(path: String, bytes: [UInt8], gzipped: ByteBuffer) {
-        let dot = path.lastIndex(of: ".") ?? path.startIndex
-        type = Self.types[String(path[dot...].dropFirst())] ?? "application/octet-stream"
+        let mediaType: String = MediaType.of(fileNamed: path)
+        type = mediaType.hasPrefix("text/") ? mediaType + "; charset=utf-8" : mediaType
         tag = "W/\"\(Base64URL.encode(Array(SHA256.hash(data: bytes).prefix(12))))\""
         self.bytes = ByteBuffer(bytes: bytes)
         self.gzipped = gzipped.readableBytes > 0 && gzipped.readableBytes < bytes.count ? gzipped : nil
