@@ -52,4 +52,4 @@ def test_every_image_has_the_pinned_version(lines):
 def test_the_readme_installs_the_pinned_version():
     readme = (REPOSITORY / "README.md").read_text()
     assert set(re.findall(r"Swift (\d+\.[\d.]*\d)", readme)) == {VERSION}
-    assert "\nswiftly install " in readme
+    assert "`swiftly install`" in readme
