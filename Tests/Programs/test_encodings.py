@@ -86,7 +86,7 @@ def test_every_reader_of_files_is_listed() -> None:
 
 @pytest.fixture(scope="module")
 def team(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Team]:
-    with Team(tmp_path_factory.mktemp("node"), 19_893, 1) as team:
+    with Team(tmp_path_factory.mktemp("node"), 1) as team:
         team.user("Jürgen", "jürgen")
         yield team
 
