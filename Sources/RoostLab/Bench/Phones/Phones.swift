@@ -35,32 +35,41 @@ struct Phones: Sendable {
         let clients = try RoostClient.each(of: servers, tls: tls)
         let shutDown = { for client in clients { await client.shutdown() } }
         return try await ensuring(shutDown) {
-            var phones = Phones(
-                book: book, clients: clients, tokens: try await makeAccounts(book.accounts, clients, admin), tls: tls)
-            phones.histories = try await concurrently(0..<book.accounts, width: width) { [phones] in
-                try await phones.greet(as: $0)
+            let name = "bench-\(String(UInt32.random(in: 0...(.max)), radix: 36))"
+            return try await withKey(named: name, admin) { key in
+                let tokens = try await makeAccounts(book.accounts, named: name, clients, key: key)
+                var phones = Phones(book: book, clients: clients, tokens: tokens, tls: tls)
+                phones.histories = try await concurrently(0..<book.accounts, width: width) { [phones] in
+                    try await phones.greet(as: $0)
+                }
+                try await phones.deliver(within: 600)
+                return try await body(phones)
             }
-            try await phones.deliver(within: 600)
-            return try await body(phones)
         }
     }
 
-    private static func makeAccounts(_ count: Int, _ clients: [RoostClient], _ admin: AdminAccess) async throws
-        -> [AccessToken]
-    {
-        let name = "bench-\(String(UInt32.random(in: 0...(.max)), radix: 36))"
-        return try await AdminClient.with(admin.endpoints(), tls: admin.config.tls()) { admin in
+    /// Runs `body` with a new API key, and then revokes the key. That also ends the tokens that the key has minted.
+    private static func withKey<Value>(
+        named name: String, _ admin: AdminAccess, _ body: (String?) async throws -> Value
+    ) async throws -> Value {
+        try await AdminClient.with(admin.endpoints(), tls: admin.config.tls()) { admin in
             let key = try await admin.post("/admin/apikeys", ["name": name, "scope": "write"])["key"]?.stringValue
             let revoke: () async -> Void = { _ = try? await admin.delete("/admin/apikeys/\(name)") }
             return try await ensuring(revoke) {
                 // The pause gives all nodes time to learn the new key.
                 try await Task.sleep(for: .seconds(1))
-                return try await concurrently(0..<count, width: width) { number in
-                    if number % 100 == 0 { Console.progress("creating \(number) of \(count) accounts") }
-                    let client = clients[number % clients.count]
-                    return try await again { try await makeAccount("\(name)-\(number)", client, key: key) }
-                }
+                return try await body(key)
             }
+        }
+    }
+
+    private static func makeAccounts(_ count: Int, named name: String, _ clients: [RoostClient], key: String?)
+        async throws -> [AccessToken]
+    {
+        try await concurrently(0..<count, width: width) { number in
+            if number % 100 == 0 { Console.progress("creating \(number) of \(count) accounts") }
+            let client = clients[number % clients.count]
+            return try await again { try await makeAccount("\(name)-\(number)", client, key: key) }
         }
     }
 
