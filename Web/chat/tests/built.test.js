@@ -61,10 +61,13 @@ suite('what the build makes of the pages', { skip }, () => {
   })
 
   test('each module runs at its URL in the built-in page, and has the exports of its source', async () => {
-    for (const name of namesIn('chat/', '.js').filter(name => !/(^|\/)(worker|theme)\.js$/.test(name))) {
+    const names = namesIn('chat/', '.js').filter(name => !/(^|\/)(worker|theme)\.js$/.test(name))
+    const exports = await scene.page.run(names =>
+      Promise.all(names.map(async name => Object.keys(await import(FILES + name)))), names)
+    for (const [index, name] of names.entries()) {
       const declared = readFileSync(new URL(`chat/${name}`, WEB), 'utf8')
         .matchAll(/^export (?:async )?(?:function\*?|class|const|let) (\w+)/gm)
-      const found = await scene.page.run(async name => Object.keys(await import(FILES + name)), name)
+      const found = exports[index]
       assert.deepEqual([...declared].map(([, each]) => each).filter(each => !found.includes(each)), [], name)
     }
   })
