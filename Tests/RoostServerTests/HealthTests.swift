@@ -178,9 +178,9 @@ import Testing
 
     @Test func anUpgradeIsSeenByThePeerVersionAlone() throws {
         var cluster = Cluster()
-        cluster.reports[2].cluster?.peerVersion = nil
+        cluster.reports[2].cluster?.peerVersion = 6
         try #require(try cluster.said() == ["warning: An upgrade is not finished"])
-        #expect(try cluster.health().findings[0].means.contains("node-3 runs 1.1.0 (peer protocol 1)"))
+        #expect(try cluster.health().findings[0].means.contains("node-3 runs 1.1.0 (peer protocol 6)"))
     }
 
     @Test func aLinkIsBrokenOnlyWhereBothEndsRun() throws {

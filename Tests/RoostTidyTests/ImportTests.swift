@@ -81,7 +81,7 @@ import Testing
         (
             "RoostLab",
             chat.union([
-                "RoostClient", "RoostServer", "RoostOperations", "RoostNode", "RoostSimulation", "RoostCLI",
+                "RoostClient", "RoostServer", "RoostOperations", "RoostNode", "RoostSimulation", "RoostCLI", "RoostHTTP",
             ]), program.union(["Histogram"])
         ),
     ]
