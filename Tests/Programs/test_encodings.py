@@ -21,6 +21,7 @@ from team import PATIENCE, REPOSITORY, ROOST, Team
 from local_cluster import free_ports, local_nodes, write_cluster_json
 
 NODE = "node --id n0 --exit-with-parent"
+USERS = "users list --admin {admin} --admin-token-file token"
 CHAT = "20/02/2023, 10:00 - Jürgen: Grüße\n"
 TELEGRAM_MESSAGE = {"id": 1, "type": "message", "date_unixtime": "1600000000", "from": "Jürgen", "from_id": "user1"}
 TELEGRAM = {"name": "Büro", "type": "private_group", "id": 1, "messages": [TELEGRAM_MESSAGE | {"text": "Grüße"}]}
@@ -47,8 +48,8 @@ KINDS = {
     "cluster.json": Kind("cluster.json", "certs show --ca ca --out tls", "n0.pem", may_be_utf16=True),
     "roost.env": Kind("roost.env", NODE, "ready n0", {"security": {"admin_token": "${TOKEN}"}}),
     "a secret": Kind("token", NODE, "ready n0", {"security": {"admin_token": "${file:token}"}}),
-    "an admin token": Kind("token", "users list --admin {admin} --admin-token-file token", "jürgen"),
-    "CAs to trust": Kind("ca/ca.pem", NODE + " --ca-file ca/ca.pem", "ready n0", is_pem=True),
+    "an admin token": Kind("token", USERS, "jürgen"),
+    "CAs to trust": Kind("ca/ca.pem", USERS + " --ca-file ca/ca.pem", "jürgen", is_pem=True),
     "a certificate": Kind("tls/n0.pem", NODE, "ready n0", CLIENT_TLS, is_pem=True),
     "a private key": Kind("tls/n0.key", NODE, "ready n0", CLIENT_TLS, is_pem=True),
     "the CA's key": Kind("ca/ca.key", "certs issue --ca ca --id n1 --out {new}", "n1"),

@@ -81,7 +81,8 @@ import Testing
         (
             "RoostLab",
             chat.union([
-                "RoostClient", "RoostServer", "RoostOperations", "RoostNode", "RoostSimulation", "RoostCLI", "RoostHTTP",
+                "RoostClient", "RoostServer", "RoostOperations", "RoostNode", "RoostSimulation", "RoostCLI",
+                "RoostHTTP",
             ]), program.union(["Histogram"])
         ),
     ]
