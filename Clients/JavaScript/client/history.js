@@ -38,13 +38,14 @@ export class History {
       each.conversation_id === this.id && (state.hasEvents || !isEvent(each))
     // The other tabs are told of a message only once it is stored.
     const unstored = tabs.isLeader ? tabs.ask('unstored').filter(isWanted) : []
+    const wasEmpty = this.#timeline.messages.length === 0
     const stored = (await storedMessages(buffer, this.id)).filter(isWanted)
     const from = this.#isMainLine ? 0 : await repliesFrom(buffer, this.id)
     const { last_seq: newest = 0 } = state.conversations.get(this.id) ?? {}
     const isFarBehind = newest - (stored.at(-1)?.seq ?? 0) > FAR_BEHIND
     if (isFarBehind && count > 0) await this.loadOlder(count).catch(() => {})
-    // Without a connection old ones are better than none.
-    if (this.#timeline.messages.length === 0) {
+    // Messages that have arrived meanwhile continue the stored ones. Without a connection old ones are better than none.
+    if ((wasEmpty && !isFarBehind) || this.#timeline.messages.length === 0) {
       this.#showStored(state.upToDate(stored), from)
       for (const message of state.upToDate(unstored)) this.#timeline.add(message)
     }

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { suite, test } from 'node:test'
 import { History } from '../client/history.js'
+import { memoryStore } from '../client/memory-store.js'
 import { Roost } from '../client/roost.js'
 import { until } from './support/clients.js'
 import { FakeCluster } from './support/fake-cluster.js'
@@ -25,7 +26,7 @@ class OneGroupCluster extends FakeCluster {
 }
 
 /** Ann is connected, and has nothing open. Bob has written the messages before her device existed. */
-async function scene(context, written = ['root']) {
+async function scene(context, written = ['root'], store = undefined) {
   const cluster = new OneGroupCluster({ speed: 1 })
   const [ann, bob] = [cluster.user('ann'), cluster.user('bob')]
   cluster.conversation(ID, [ann.id, bob.id])
@@ -35,7 +36,7 @@ async function scene(context, written = ['root']) {
   for (const text of written) write(text)
   cluster.cursors.set(`${ann.id}/one/${ID}`, written.length)
   const signedIn = { user: ann }
-  const options = { ...ann.options, getToken: () => signedIn.user.options.getToken() }
+  const options = { ...ann.options, ...(store && { store }), getToken: () => signedIn.user.options.getToken() }
   const roost = new Roost(options, cluster.world())
   context.after(() => roost.close())
   await roost.connect()
@@ -51,7 +52,7 @@ async function scene(context, written = ['root']) {
     write(text, { thread: list.seq })
     return until(list, () => texts(list).includes(text))
   }
-  return { cluster, roost, changeUser, isLive }
+  return { cluster, roost, changeUser, isLive, write }
 }
 
 /** Each takes the client and gives a function that opens the same object at each call. */
@@ -68,6 +69,27 @@ const OPENERS = {
 }
 
 suite('opening and closing', { timeout: 120_000 }, () => {
+  test('shows what is stored without a request, although a message arrives while the store is read', async context => {
+    const store = memoryStore()
+    const { roost, write } = await scene(context, [], store)
+    const list = roost.conversations()
+    const receive = text => {
+      write(text)
+      return until(list, () => list.get(ID)?.lastMessage?.text === text)
+    }
+    await receive('one')
+    const { read } = store
+    let second
+    context.mock.method(store, 'read', async (table, ...range) => {
+      const records = await read.call(store, table, ...range)
+      if (table === 'messages' && range[0] !== range[1]) await (second ??= receive('two'))
+      return records
+    })
+    const loadOlder = context.mock.method(History.prototype, 'loadOlder')
+    assert.deepEqual(texts(await roost.open(ID)), ['one', 'two'])
+    assert.equal(loadOlder.mock.callCount(), 0)
+  })
+
   test('every function that gives something to close is tested here', () => {
     const types = readFileSync(new URL('../client.d.ts', import.meta.url), 'utf8')
     const found = [...types.matchAll(/^ {2}(\w+)\((?:(?!^ {2}[\w/])[^])*?\): Promise<(?:Chat|Threads?)>/gm)]
