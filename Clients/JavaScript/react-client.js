@@ -74,6 +74,8 @@ export class ProvidedClient extends Roost {
   /** @override @returns {import('./client').RoostState} */
   snapshot() {
     const state = super.snapshot()
+    // The client is online a moment before its `connect` resolves.
+    if (state.status === 'online') return state
     if (state.status !== 'idle') return { ...state, error: state.error ?? this.#error }
     return { ...state, status: this.#idleStatus, retryAt: this.#retryAt, error: state.error ?? this.#error }
   }

@@ -64,6 +64,18 @@ suite('the hooks', { skip: skip || noCluster }, () => {
     return { rendered, render }
   }
 
+  test('do not show the error of an earlier attempt once the client is online', async context => {
+    const { rendered, render } = mount(context)
+    let isDown = true
+    render(null, { user: 'alice anew', getToken: () => (isDown ? Promise.reject(new Error('down')) : token) })
+    await until(rendered, ({ status }) => status === 'offline')
+    const { roost } = rendered
+    const online = new Promise(resolve => roost.on('status', status => status === 'online' && resolve(roost.getSnapshot())))
+    isDown = false
+    roost.retryNow()
+    assert.equal((await online).error, null)
+  })
+
   test('open a stored direct chat while no node answers', async context => {
     const { rendered, render } = mount(context)
     render({ with: 'bob' })
