@@ -53,12 +53,13 @@ export class ConnectionNotice extends Follower {
   #show(notice) {
     this.#notice = notice
     // It goes first: without storage, the promise to send later would not hold.
-    if (this.#storageError) return this.replaceChildren(element('p', {}, explain(this.#storageError)))
-    this.replaceChildren()
-    const shown = this.#error ? this.#pauseNotice() : notice
-    if (!shown) return
-    const [text, action, run] = shown
-    this.append(element('p', {}, shown === NOTICES.offline && this.#isBlocked ? blockedText() : text))
+    const shown = this.#storageError ? [explain(this.#storageError)] : this.#error ? this.#pauseNotice() : notice
+    if (!shown) return this.replaceChildren()
+    const [usualText, action, run] = shown
+    const text = shown === NOTICES.offline && this.#isBlocked ? blockedText() : usualText
+    // A button that is made anew would lose the focus, and a click that has begun.
+    if (this.textContent === text + (action || '')) return
+    this.replaceChildren(element('p', {}, text))
     if (action) this.append(element('button', { type: 'button', className: 'link', onclick: run }, action))
   }
 
