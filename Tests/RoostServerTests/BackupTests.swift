@@ -258,7 +258,7 @@ import Testing
     func format1() async throws {
         for name in ["old", "older"] { try await cluster.backUpInFormat1(name) }
         #expect(try await cluster.backUp().isFull)
-        #expect(try await cluster.store.manifests().map(\.format) == [1, 1, 5])
+        #expect(try await cluster.store.manifests().map(\.format) == [1, 1, 6])
         #expect(try await cluster.restoredNames(1) == ["old"])
         #expect(try await cluster.restoredNames(2) == ["old", "older"])
         #expect(try await cluster.restoredNames() == ["ada"])

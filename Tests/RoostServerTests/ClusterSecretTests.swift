@@ -123,7 +123,7 @@ import Testing
         let secret = try #require(ClusterSecret(secret))
         return await JoinClient.ask(
             link.address,
-            hello: JoinHello(minVersion: 5, maxVersion: 5, cluster: cluster, member: Self.member), secret: secret,
+            hello: JoinHello(minVersion: 6, maxVersion: 6, cluster: cluster, member: Self.member), secret: secret,
             tls: nil, group: group)
     }
 

@@ -111,7 +111,7 @@ import Testing
             -> Result<JoinGrant, RingRefusal>
         {
             await JoinClient.ask(
-                link.address, hello: JoinHello(minVersion: 5, maxVersion: 5, cluster: "", member: member),
+                link.address, hello: JoinHello(minVersion: 6, maxVersion: 6, cluster: "", member: member),
                 secret: secret.flatMap { ClusterSecret($0) }, tls: tls, group: group)
         }
         func refusal(_ result: Result<JoinGrant, RingRefusal>) -> String {
@@ -136,7 +136,7 @@ import Testing
         HandshakeCodec.encode(
             .hello(
                 HandshakeHello(
-                    minVersion: 5, maxVersion: 5, cluster: "test", clusterID: .zero, node: node, store: StoreID(9),
+                    minVersion: 6, maxVersion: 6, cluster: "test", clusterID: .zero, node: node, store: StoreID(9),
                     epoch: 99, lane: .control, address: "x:1")), into: &bytes)
         return bytes
     }
