@@ -1,5 +1,4 @@
 internal import Foundation
-package import NIOCore
 
 /// A range of IP addresses with a common prefix. IPv4 addresses are mapped into IPv6, as in `::ffff:10.0.0.1`.
 package struct IPNetwork: Sendable {
@@ -21,19 +20,11 @@ package struct IPNetwork: Sendable {
     }
 
     /// Returns the bits of an IP address that is written without brackets, or nil for any other text.
-    package static func address(_ text: String) -> UInt128? { (try? SocketAddress(ipAddress: text, port: 0))?.ipBits }
+    package static func address(_ text: String) -> UInt128? {
+        var bytes = [UInt8](repeating: 0, count: 16)
+        guard inet_pton(AF_INET6, text.contains(":") ? text : "::ffff:" + text, &bytes) == 1 else { return nil }
+        return bytes.reduce(0) { $0 << 8 | UInt128($1) }
+    }
 
     package func contains(_ other: UInt128) -> Bool { (address ^ other) >> hostBits == 0 }
-}
-
-extension SocketAddress {
-    /// The IP address as a number, with IPv4 mapped into IPv6. It is nil for a local socket.
-    package var ipBits: UInt128? {
-        switch self {
-        case .v4(let v4): 0xffff << 32 | UInt128(UInt32(bigEndian: v4.address.sin_addr.s_addr))
-        case .v6(let v6):
-            withUnsafeBytes(of: v6.address.sin6_addr) { UInt128(bigEndian: $0.loadUnaligned(as: UInt128.self)) }
-        case .unixDomainSocket: nil
-        }
-    }
 }

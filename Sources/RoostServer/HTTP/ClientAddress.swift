@@ -1,5 +1,5 @@
+internal import Foundation
 package import NIOCore
-internal import RoostHTTP
 
 /// The key for per-address limits: an IPv4 address, or an IPv6 /64, which is what one customer gets.
 package struct ClientAddress: Hashable, Sendable {
@@ -33,5 +33,17 @@ package struct ClientAddress: Hashable, Sendable {
         bits = address?.ipBits ?? 0
         isIPv4 = bits >> 32 == 0xffff
         isLoopback = address?.ipAddress == nil || (isIPv4 ? bits >> 24 & 0xff == 127 : bits == 1)
+    }
+}
+
+extension SocketAddress {
+    /// The IP address as a number, with IPv4 mapped into IPv6. It is nil for a local socket.
+    fileprivate var ipBits: UInt128? {
+        switch self {
+        case .v4(let v4): 0xffff << 32 | UInt128(UInt32(bigEndian: v4.address.sin_addr.s_addr))
+        case .v6(let v6):
+            withUnsafeBytes(of: v6.address.sin6_addr) { UInt128(bigEndian: $0.loadUnaligned(as: UInt128.self)) }
+        case .unixDomainSocket: nil
+        }
     }
 }
