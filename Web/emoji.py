@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes Web/chat/emoji/*.json: all emoji in Unicode's order, with their names in each language of the chat.
+"""Writes Web/chat/conversation/emoji/*.json: all emoji in Unicode's order, with their names in each language of the chat.
 
     Web/emoji.py [FOLDER]
 
@@ -33,7 +33,7 @@ def read_words(folder: Path, language: str) -> dict[tuple[str, bool], str]:
 
 
 def entries(group: dict[str, str], words: dict[tuple[str, bool], str]) -> list[list[str]]:
-    """As `Entry` in dialogs/emoji.js."""
+    """As `Entry` in conversation/dialogs/emoji.js."""
     light = {
         re.sub(r": light skin tone$|(?<=: )light skin tone, |, light skin tone$", "", name): emoji
         for name, emoji in group.items()
@@ -58,7 +58,7 @@ def main() -> None:
         words = read_words(folder, language.stem)
         lists = [entries(group, words) for group in groups]
         text = json.dumps(lists, ensure_ascii=False, separators=(",", ":"))
-        (CHAT / "emoji" / language.name).write_text(text.replace('"],["', '"],\n["') + "\n")
+        (CHAT / "conversation/emoji" / language.name).write_text(text.replace('"],["', '"],\n["') + "\n")
 
 
 if __name__ == "__main__":

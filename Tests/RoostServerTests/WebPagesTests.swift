@@ -116,7 +116,7 @@ import Testing
             let folder = try #require(page.text.firstMatch(of: /v\/[0-9a-f]{12}\//)).output
             #expect(page.headers["cache-control"] == "no-cache")
             #expect(page.text.contains("href=\"manifest.webmanifest\""))
-            for name in ["app.js", "client.js", "styles/base.css", "icons/192.png", "marked.min.js"] {
+            for name in ["app.js", "client.js", "base/styles/base.css", "icons/192.png", "marked.min.js"] {
                 let versioned = try await get("/\(folder)\(name)", "", connection)
                 #expect(versioned.headers["cache-control"]?.contains("immutable") == true, "\(name)")
                 #expect(try await get("/\(name)", "", connection).headers["cache-control"] == "no-cache", "\(name)")

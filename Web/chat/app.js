@@ -1,21 +1,20 @@
-import './sign-in.js'
-import { blockedText, followBlockedSockets } from './blocked-sockets.js'
+import './shell/sign-in/sign-in.js'
+import { element, write } from './base/dom.js'
+import { attempt, explain } from './base/errors.js'
+import { direction, loadLanguage, locale, t, translate } from './base/language.js'
+import { OPTIONS, roost, useClient } from './base/roost.js'
+import { HERE, onDevice } from './base/storage.js'
+import { followTeam } from './base/team.js'
+import { noteAfterReload, showKeptNote } from './base/ui/notes.js'
+import { followUpdates } from './base/updates.js'
 import { Roost } from './client.js'
-import { element, write } from './dom.js'
-import { attempt, explain } from './errors.js'
-import { claimStorage, forgetAccount, SIGN_ON } from './forget-account.js'
-import { direction, loadLanguage, locale, t, translate } from './language.js'
-import { loadMarkup } from './markup.js'
-import { noteAfterReload, showKeptNote } from './notes.js'
-import { claimNotifications, close as closeNotifications } from './notifications.js'
-import { keepInstallPrompt } from './phone/installable.js'
-import { recover, reloadOnceServed } from './recover.js'
-import { OPTIONS, roost, useClient } from './roost.js'
-import { HERE, onDevice } from './storage.js'
-import { loadStyles } from './styles.js'
-import { followTeam } from './team/current.js'
-import { endReason, expectSession, hasSignedOut, noteEnd } from './thrown-out.js'
-import { followUpdates } from './updates.js'
+import { claimStorage, forgetAccount, SIGN_ON } from './conversation/forget-account.js'
+import { blockedText, followBlockedSockets } from './shell/blocked-sockets.js'
+import { loadFirstScreen } from './shell/first-screen.js'
+import { claimNotifications, close as closeNotifications } from './shell/notifications/notifications.js'
+import { keepInstallPrompt } from './shell/phone/installable.js'
+import { recover, reloadOnceServed } from './shell/recover.js'
+import { endReason, expectSession, hasSignedOut, noteEnd } from './shell/sign-in/thrown-out.js'
 
 const signIn = document.querySelector('sign-in')
 const waiting = document.getElementById('waiting')
@@ -25,14 +24,14 @@ let isReloading = false
 
 const resetCode = () => /^#reset=([\w-]+)/.exec(location.hash)?.[1]
 const hasLinkCode = () => location.hash.startsWith('#link=')
-const signOnModule = () => onDevice.getItem(SIGN_ON) ? import('./sign-on-again.js').catch(() => null) : null
+const signOnModule = () => onDevice.getItem(SIGN_ON) ? import('./shell/sign-in/sign-on-again.js').catch(() => null) : null
 
 /** Shows the chats where somebody is signed in, else the sign-in, which needs little and is there at once. */
 async function begin() {
   // The browser has come back from an identity provider.
   if (/[?&](code|error)=/.test(location.search)) await finishSignOn()
-  if (resetCode()) await (await import('./team/reset.js')).resetPassword(signIn, resetCode())
-  if (hasLinkCode()) await (await import('./devices/claim.js')).followLink(signIn)
+  if (resetCode()) await (await import('./shell/sign-in/reset.js')).resetPassword(signIn, resetCode())
+  if (hasLinkCode()) await (await import('./shell/devices/claim.js')).followLink(signIn)
   // Another app has shared something before the service worker ran, so the node got it and has dropped it.
   if (location.hash === '#share-again') {
     history.replaceState(null, '', '.')
@@ -49,14 +48,14 @@ async function begin() {
   await claimBrowser()
   expectSession(true)
   await signIn.followInvite()
-  await import('./page.js')
+  await import('./shell/page.js')
   showKeptNote()
   signOnModule()?.then(module => module?.signOnBeforeExpiry())
 }
 
 async function finishSignOn() {
   const [{ finish }, { rememberSignOn }] =
-    await Promise.all([import('./provider-login.js'), import('./sign-on-again.js')])
+    await Promise.all([import('./shell/sign-in/provider-login.js'), import('./shell/sign-in/sign-on-again.js')])
   const issuer = await finish(signIn)
   if (issuer) await rememberSignOn(issuer)
 }
@@ -83,7 +82,7 @@ async function askToSignIn() {
 
 /** Says why there are no chats yet. A paused device that has none stored offers to sign on. */
 function explainWaiting() {
-  const onclick = () => attempt(import('./provider-login.js').then(({ signOnHere }) => signOnHere()))
+  const onclick = () => attempt(import('./shell/sign-in/provider-login.js').then(({ signOnHere }) => signOnHere()))
   const signOn = element('button', { type: 'button', className: 'link', onclick }, t('Sign in'))
   let shown
   roost.subscribe(({ storageError, error }) => {
@@ -149,7 +148,7 @@ followTeam(team => { document.title = team?.name ?? 'Roost' })
 showLogo(document.querySelector('link[rel=icon]'), 'href')
 showLogo(signIn.querySelector('img'), 'src')
 // The chat needs these next, and asks again if they fail.
-Promise.allSettled([loadMarkup(''), loadStyles()])
+loadFirstScreen('').catch(() => {})
 followUpdates()
 keepInstallPrompt()
 loadLanguage().then(() => {

@@ -1,11 +1,11 @@
-import { element, listen, write } from './dom.js'
-import { explain } from './errors.js'
-import { direction, locale, t } from './language.js'
-import { loadMarkup } from './markup.js'
-import { grant, hasAccess, roost, share } from './roost.js'
-import { Route } from './route.js'
-import { onDevice } from './storage.js'
-import { CHOSEN_THEME, loadStyles, sheetOf } from './styles.js'
+import { element, listen, write } from './base/dom.js'
+import { explain } from './base/errors.js'
+import { direction, locale, t } from './base/language.js'
+import { grant, hasAccess, roost, share } from './base/roost.js'
+import { Route } from './base/route.js'
+import { onDevice } from './base/storage.js'
+import { CHOSEN_THEME, sheetOf } from './base/styles.js'
+import { loadFirstScreen } from './shell/first-screen.js'
 
 /**
  * @typedef {import('/client.js').Roost} Roost
@@ -114,7 +114,7 @@ export class RoostChat extends HTMLElement {
       listen(window, 'storage', () => this.#dress(), { signal })
       const status = this.#say(t('Connecting…'))
       if (!hasAccess()) return this.#fail({ code: 'unauthorized' })
-      const [{ showMessenger }] = await Promise.all([import('./messenger.js'), this.#connect(status, signal)])
+      const [{ showMessenger }] = await Promise.all([import('./shell/messenger.js'), this.#connect(status, signal)])
       signal.throwIfAborted()
       showMessenger(this.#newFrame(), this.route, signal)
       this.#isReady = true
@@ -132,7 +132,7 @@ export class RoostChat extends HTMLElement {
    */
   async #load(signal) {
     let status
-    while (!await Promise.all([loadMarkup(this.lang), loadStyles()]).catch(() => null)) {
+    while (!await loadFirstScreen(this.lang).catch(() => null)) {
       signal.throwIfAborted()
       status ??= this.#say(explain({ code: 'unreachable' }))
       await new Promise(resolve => setTimeout(resolve, RETRY_MS))
@@ -146,7 +146,7 @@ export class RoostChat extends HTMLElement {
     for (const stop of [
       client.on('signedOut', reason => {
         this.#fail({ code: 'unauthorized' })
-        if (reason) import('./forget-account.js').then(module => module.forgetAccount(reason)).catch(() => {})
+        if (reason) import('./conversation/forget-account.js').then(module => module.forgetAccount(reason)).catch(() => {})
       }),
       client.subscribe(({ storageError }) => storageError && write(status, explain(storageError))),
     ]) signal.addEventListener('abort', stop)

@@ -74,7 +74,7 @@ async function copyOf(url, cache) {
   return await isExpected(url, copy) ? copy : undefined
 }
 
-/** Stores what the system's Share menu has posted for `phone/share.js`, and opens the page. No node sees it. */
+/** Stores what the system's Share menu has posted for `shell/phone/share.js`, and opens the page. No node sees it. */
 async function keepShared(request) {
   const cache = await caches.open(CACHE)
   const headers = { 'content-type': request.headers.get('content-type'), 'shared-at': Date.now() }
@@ -210,7 +210,7 @@ const tagOf = (conversationId, thread) => thread ? `${conversationId}/${thread}`
 /** The latest is last. */
 const shownOf = async tag => (await registration.getNotifications({ tag })).sort((a, b) => a.data.seq - b.data.seq)
 
-/** As in `text/summary.js`. */
+/** As in `base/text/summary.js`. */
 const nameOf = ({ name, guest }, t) =>
   guest ? t('{name} (guest)').replace('{name}', () => name) : name ?? t('Somebody')
 
@@ -248,7 +248,7 @@ async function notify({ conversation, sender, message, thread, text: words }) {
 /** Pushes may overtake each other, so a ring can arrive after its end. */
 let endedCall
 
-/** As in `calls/notification.js`. */
+/** As in `features/calls/notification.js`. */
 async function ring({ type, call, sender }) {
   if (type === 'push.read') return endRing(call.id)
   if (call.id === endedCall) return

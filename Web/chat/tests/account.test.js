@@ -41,7 +41,7 @@ describe('getting in, and back in', { skip, timeout: 600_000 }, () => {
   })
 
   test("devices have names, which leave an application's meta alone", async () => {
-    await page.until(async () => (await (await import('/roost.js')).roost.devices()).some(({ name }) => name))
+    await page.until(async () => (await (await import('/base/roost.js')).roost.devices()).some(({ name }) => name))
     const { meta } = await phone.updateProfile({})
     await phone.updateProfile({ meta: { ...meta, plan: 'gold' } })
     await phone.nameDevice('Firefox on Windows')

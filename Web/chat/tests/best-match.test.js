@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { bestMatches } from '../sidebar/best-match.js'
+import { bestMatches } from '../conversation/search/best-match.js'
 
 const find = (typed, ...titles) => bestMatches(titles.map(title => ({ title })), typed).map(({ title }) => title)
 

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import process from 'node:process'
 import { after, before, suite, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
-import { GRAMMARS, filesOf } from '../code/languages.js'
+import { GRAMMARS, filesOf } from '../base/code/languages.js'
 import { Scene, skip } from './support/scene.js'
 
 const WEB = new URL('../../', import.meta.url)

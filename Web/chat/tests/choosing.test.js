@@ -33,7 +33,7 @@ describe('choosing files and people', { skip, timeout: 600_000 }, () => {
 
   test('a file that is too large is refused when it is chosen, with the limit', async () => {
     const chat = await scene.openGroup('Large')
-    await page.until(async () => (await import('/roost.js')).roost.me.maxFileBytes)
+    await page.until(async () => (await import('/base/roost.js')).roost.me.maxFileBytes)
     await scene.drop('huge.zip', 'application/zip', Buffer.alloc(MAX_FILE_BYTES + 1))
     await page.seeNote('huge.zip\u2069: That file is too large. The limit is 200 kB.')
     await scene.drop('fits.zip', 'application/zip', Buffer.alloc(MAX_FILE_BYTES))

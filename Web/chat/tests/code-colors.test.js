@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import vm from 'node:vm'
-import { GRAMMARS, filesOf, grammarOf } from '../code/languages.js'
-import { MAX_RUNS, runsOf } from '../code/runs.js'
-import { parse } from '../text/parse.js'
+import { GRAMMARS, filesOf, grammarOf } from '../base/code/languages.js'
+import { MAX_RUNS, runsOf } from '../base/code/runs.js'
+import { parse } from '../base/text/parse.js'
 
 const FOLDER = '/usr/share/nodejs/prismjs/components/'
 const read = path => readFileSync(new URL(path, import.meta.url), 'utf8')
@@ -19,7 +19,7 @@ function runsIn(text, grammar) {
 
 test('each grammar loads by itself, and its runs cover the text with colours that have a style', () => {
   const text = 'FROM x\n# 日本 😀\nif (a) { return "<b>" + 12 } // نص\n<p id="a">\n- old\nkey = 1\n'
-  const styles = read('../styles/code.css')
+  const styles = read('../base/code/code.css')
   for (const grammar of GRAMMARS) {
     const runs = runsIn(text, grammar)
     assert.equal(runs.reduce((sum, { length }) => sum + length, 0), text.length, grammar)

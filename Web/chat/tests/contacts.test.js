@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { withContacts } from '../text/contacts.js'
+import { withContacts } from '../base/text/contacts.js'
 
 const links = (text, isCut) =>
   withContacts(text, (target, label) => ({ target, label }), isCut).filter(({ target }) => target)

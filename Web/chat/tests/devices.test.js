@@ -57,7 +57,7 @@ describe('phones, bad connections and plain HTTP', { skip, timeout: 600_000 }, (
 
   test('the page and a chat open from what is stored while the node hangs', async () => {
     await scene.open('Three')
-    await page.run(async () => { while (!await caches.match(`${FILES}messenger.js`)); })
+    await page.run(async () => { while (!await caches.match(`${FILES}shell/messenger.js`)); })
     // No call is given up, so a page that waits for one shows nothing.
     const undo = await page.beforeEachPage(() => {
       const { fetch } = window
@@ -79,7 +79,7 @@ describe('phones, bad connections and plain HTTP', { skip, timeout: 600_000 }, (
         conversation: { type: 'group', memberCount: 50 }, members: [], messages: [],
         loadMembers: () => new Promise(() => {}), send: ({ text }) => texts.push(text),
       }
-      await (await import('/chat/outgoing.js')).send(chat, { text: 'завтра@9', files: [] })
+      await (await import('/conversation/composer/outgoing.js')).send(chat, { text: 'завтра@9', files: [] })
       return texts
     })
     assert.deepEqual(sent, ['завтра@9'])
@@ -120,7 +120,7 @@ describe('phones, bad connections and plain HTTP', { skip, timeout: 600_000 }, (
     const proxy = await Proxy.start(scene.cluster.urls[0], '/files/chat', '')
     context.after(() => proxy.stop())
     const [root, here] = [`${proxy.url}/`, `${proxy.url}/files/chat/`]
-    const isKept = async url => FILES.startsWith(url) && await caches.match(`${FILES}messenger.js`) !== undefined
+    const isKept = async url => FILES.startsWith(url) && await caches.match(`${FILES}shell/messenger.js`) !== undefined
     await page.visit(root)
     await scene.signIn(scene.cem)
     await scene.open('Three')

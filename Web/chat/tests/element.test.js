@@ -262,7 +262,7 @@ describe('the element in a page of another origin', { skip, timeout: 600_000 }, 
 
   test('styles that could not be loaded are asked for again', async () => {
     await page.reload()
-    const unblock = await page.block(`${cluster.urls[0]}/styles/frame.css`)
+    const unblock = await page.block(`${cluster.urls[0]}/shell/styles/frame.css`)
     await show(tokens.bob, { conversation: team.id })
     // Without its styles, the element inherits the page's capitals.
     await page.see('#waiting', 'NO CONNECTION')

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
-import { completions, isNamed } from '../chat/emoji-completion.js'
-import { TONES, chooseTone, findEmoji, toned } from '../dialogs/emoji.js'
-import { LANGUAGES } from '../language.js'
-import { isEmoji, lastShortcode } from '../text/parse.js'
+import { completions, isNamed } from '../conversation/composer/emoji-completion.js'
+import { TONES, chooseTone, findEmoji, toned } from '../conversation/dialogs/emoji.js'
+import { LANGUAGES } from '../base/language.js'
+import { isEmoji, lastShortcode } from '../base/text/parse.js'
 
-const groupsOf = language => JSON.parse(readFileSync(new URL(`../emoji/${language}.json`, import.meta.url), 'utf8'))
+const groupsOf = language => JSON.parse(readFileSync(new URL(`../conversation/emoji/${language}.json`, import.meta.url), 'utf8'))
 
 test('each language has the same emoji', () => {
   const [english, ...others] = LANGUAGES.map(language => groupsOf(language).map(group => group.map(([emoji]) => emoji)))

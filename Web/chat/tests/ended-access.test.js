@@ -135,7 +135,7 @@ describe('an access that ends', { skip, timeout: 600_000 }, () => {
     const { code } = await chat.invites.create()
     // A page that has not heard of the removal yet would open the chat instead of the invitation.
     const knows = isMember => page.until(async (id, isMember) =>
-      Boolean((await import('/roost.js')).roost.conversations().get(id)?.role) === isMember, chat.id, isMember)
+      Boolean((await import('/base/roost.js')).roost.conversations().get(id)?.role) === isMember, chat.id, isMember)
     await knows(true)
     await chat.removePerson(bob.me.id)
     await knows(false)
@@ -147,11 +147,11 @@ describe('an access that ends', { skip, timeout: 600_000 }, () => {
 
   test('a second factor that the team requires cannot be turned off', async () => {
     const totp = (method, value) =>
-      page.run(async (method, value) => (await import('/roost.js')).roost.totp[method](value), method, value)
+      page.run(async (method, value) => (await import('/base/roost.js')).roost.totp[method](value), method, value)
     const [recovery] = await totp('confirm', nextCode((await totp('begin', PASSWORD)).secret))
     await setUpTeam(scene.cluster, { name: 'Acme', username: bob.me.username })
-    await page.until(async () => (await import('/roost.js')).roost.me.role === 'admin')
-    await page.run(async () => void await (await import('/roost.js')).roost.team.update({ requireTotp: true }))
+    await page.until(async () => (await import('/base/roost.js')).roost.me.role === 'admin')
+    await page.run(async () => void await (await import('/base/roost.js')).roost.team.update({ requireTotp: true }))
     await page.showList()
     await page.click('[data-show=settings]')
     await page.click('summary', 'Second factor')
@@ -159,7 +159,7 @@ describe('an access that ends', { skip, timeout: 600_000 }, () => {
     await page.type('dialog:last-of-type [name=password]', PASSWORD)
     await page.type('dialog:last-of-type [name=code]', recovery + Key.Enter)
     await page.see('.error', 'You can replace it, but not turn it off.')
-    await page.run(async () => void await (await import('/roost.js')).roost.team.update({ requireTotp: false }))
+    await page.run(async () => void await (await import('/base/roost.js')).roost.team.update({ requireTotp: false }))
     await scene.closeDialogs()
   })
 

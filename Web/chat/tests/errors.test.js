@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { speak } from '../language.js'
+import { speak } from '../base/language.js'
 import { wordsOf } from './support/languages.js'
 
 // The module also shows notes, so it imports the page's helpers.
 globalThis.HTMLElement = class {}
-const { explain } = await import('../errors.js')
+const { explain } = await import('../base/errors.js')
 
 speak('en', wordsOf('en'))
 

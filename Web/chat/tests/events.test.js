@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { peaks } from '../attachments/waveform.js'
-import { speak } from '../language.js'
-import { namesakesIn, sentencesOf } from '../text/events.js'
+import { peaks } from '../conversation/attachments/waveform.js'
+import { speak } from '../base/language.js'
+import { namesakesIn, sentencesOf } from '../base/text/events.js'
 import { wordsOf } from './support/languages.js'
 
 speak('en', wordsOf('en'))

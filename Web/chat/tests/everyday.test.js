@@ -15,7 +15,7 @@ describe('what people expect every day', { skip, timeout: 600_000 }, () => {
     const [chat, muted] = [await scene.group('Loud'), await scene.group('Muted')]
     await page.seeInList('Muted')
     await page.run(async id => {
-      await (await import('/roost.js')).roost.conversations().mute(id, true)
+      await (await import('/base/roost.js')).roost.conversations().mute(id, true)
       document.hasFocus = () => false
       // Each sound that is due asks for the switch first, and then starts its tones.
       Object.assign(globalThis, { due: 0, tones: 0 })
@@ -42,7 +42,7 @@ describe('what people expect every day', { skip, timeout: 600_000 }, () => {
     await page.until(() => tones > 0)
     assert.deepEqual(await page.run(() => [due, tones]), [1, 2])
     await page.run(async () => {
-      const { soundFor } = await import('/sound.js')
+      const { soundFor } = await import('/conversation/sound.js')
       await Promise.all([1, 2, 3].map(seq => soundFor({ conversationId: 'burst', seq })))
     })
     assert.ok(await page.run(() => tones <= 4), 'a burst makes one sound at most')
@@ -54,7 +54,7 @@ describe('what people expect every day', { skip, timeout: 600_000 }, () => {
     await page.click('[data-show=settings]')
     await page.click('summary', 'Notifications')
     await page.click('.option:has(:checked)', 'Play a sound')
-    assert.equal(await page.run(async () => (await import('/sound.js')).isSoundOn()), false)
+    assert.equal(await page.run(async () => (await import('/conversation/sound.js')).isSoundOn()), false)
     await scene.closeDialogs()
     await page.run(() => delete document.hasFocus)
   })

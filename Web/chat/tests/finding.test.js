@@ -106,7 +106,7 @@ describe('finding mentions, pins and unread chats', { skip, timeout: 600_000 }, 
     const notes = await dan.createGroup({ name: 'Notes', people: [] })
     const { seq } = await notes.send('remember this')
     await fill(notes, 30)
-    await page.run(async () => void (await import('/roost.js')).roost.logout())
+    await page.run(async () => void (await import('/base/roost.js')).roost.logout())
     // The page reloads, which ends a script that runs in it.
     await page.see('[name=username]').catch(() => page.see('[name=username]'))
     await follow(`${notes.id}/0/${seq}`)
@@ -125,7 +125,7 @@ describe('finding mentions, pins and unread chats', { skip, timeout: 600_000 }, 
   })
 
   const groupWithMe = async (name, rules) => bob.createGroup({
-    name, people: [await page.run(async () => (await import('/roost.js')).roost.me.id)], ...rules,
+    name, people: [await page.run(async () => (await import('/base/roost.js')).roost.me.id)], ...rules,
   })
   const seeTitles = (place, titles) =>
     page.until((place, titles) => $$(`${place} strong`).map(each => each.textContent).join() === titles, place, titles)
@@ -133,7 +133,7 @@ describe('finding mentions, pins and unread chats', { skip, timeout: 600_000 }, 
   test('a muted chat waits only with a mention, which comes first on the start screen and has no number', async () => {
     const [muted, loud] = [await groupWithMe('Noise'), await groupWithMe('News', { visibility: 'open' })]
     await page.run(async id => {
-      const { roost } = await import('/roost.js')
+      const { roost } = await import('/base/roost.js')
       await roost.open(id)
       await roost.conversations().mute(id, true)
     }, muted.id)
@@ -181,7 +181,7 @@ describe('finding mentions, pins and unread chats', { skip, timeout: 600_000 }, 
     await page.click('.menu button', 'Show the draft')
     await page.until(() => $('roost-thread textarea')?.value === 'perhaps')
     assert.equal(await page.run(async () => {
-      const { roost } = await import('/roost.js')
+      const { roost } = await import('/base/roost.js')
       const row = $('roost-conversation')
       roost.now = () => new Date(row.conversation.activeAt).setHours(36)
       document.dispatchEvent(new Event('visibilitychange'))
@@ -193,7 +193,7 @@ describe('finding mentions, pins and unread chats', { skip, timeout: 600_000 }, 
   })
 
   test('the button, the bar and the filter have no barriers', { skip: noAxe }, async () => {
-    const me = await page.run(async () => (await import('/roost.js')).roost.me.id)
+    const me = await page.run(async () => (await import('/base/roost.js')).roost.me.id)
     const chat = await bob.createGroup({ name: 'Everything', people: [me] })
     for (const text of ['one', 'two']) await chat.pin(await chat.send(text))
     await fill(chat, 30)

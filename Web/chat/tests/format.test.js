@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { format } from '../text/format.js'
-import { parse } from '../text/parse.js'
-import { summary } from '../text/summary.js'
+import { format } from '../base/text/format.js'
+import { parse } from '../base/text/parse.js'
+import { summary } from '../base/text/summary.js'
 
 function outline({ kind, text, children, number }) {
   const inside = children?.map(outline).join('') ?? text

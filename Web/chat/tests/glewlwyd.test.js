@@ -30,7 +30,7 @@ describe('a company moves to a real identity provider', { skip: noScene || noPro
   })
 
   const users = (...words) => String(execFileSync(binary, ['users', ...words], { cwd: cluster.directory }))
-  const me = () => page.run(async () => (await import('/roost.js')).roost.me)
+  const me = () => page.run(async () => (await import('/base/roost.js')).roost.me)
 
   /** A script that waits would end with its page, so this asks again and again. */
   async function reach(selector) {
@@ -61,7 +61,7 @@ describe('a company moves to a real identity provider', { skip: noScene || noPro
     await signIn({ withPassword: true })
     await reach('textarea')
     await page.type('textarea', 'half a thought')
-    const { token } = await page.run(async () => (await import('/roost.js')).roost.agentTokens.create({ name: 'a' }))
+    const { token } = await page.run(async () => (await import('/base/roost.js')).roost.agentTokens.create({ name: 'a' }))
     await until(ann, () => ann.me.name === 'Úna Ní Bhriain')
     // Glewlwyd refuses `prompt=none` without the former ID token, which Roost does not keep. So it takes a click.
     await reach('.providers button')

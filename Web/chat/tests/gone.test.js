@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { isOutdated, lookUp } from '../chat/gone.js'
+import { isOutdated, lookUp } from '../conversation/gone.js'
 
 const message = (seq, more) => ({ id: `m${seq}`, seq, expiresAt: null, ...more })
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import { until } from '../../../Clients/JavaScript/test/support/clients.js'
-import { firstFrom, isLoadedAt, seqBefore } from '../history/find-day.js'
+import { firstFrom, isLoadedAt, seqBefore } from '../features/history/find-day.js'
 import { Key } from './support/browser.js'
 import { paint } from './support/pictures.js'
 import { Scene, skip } from './support/scene.js'
@@ -63,7 +63,7 @@ suite('reading back', { skip }, () => {
         await until(ann.conversations(), list => list.get(chat.id)?.lastMessage?.seq === old.at(-1).seq)
         own.markRead({ threads: true })
         await page.until(async (id, seq) => {
-          const known = (await import('/roost.js')).roost.conversations().get(id)
+          const known = (await import('/base/roost.js')).roost.conversations().get(id)
           return known?.lastMessage?.seq === seq && !known.unread && !known.threadUnread
         }, chat.id, old.at(-1).seq)
         await chat.send({ text: 'About that', replyTo: old[2], thread })

@@ -16,7 +16,7 @@ describe('a result that is not whole says so', { skip, timeout: 600_000 }, () =>
   async function respondWith(changes) {
     await page.run(changes => { sessionStorage.changes = JSON.stringify(changes) }, changes)
     await page.reload()
-    await page.until(async () => (await import('/roost.js')).roost?.status === 'online')
+    await page.until(async () => (await import('/base/roost.js')).roost?.status === 'online')
   }
 
   test('the search follows the cursor of empty pages, and tells of chats and groups that it lacks', async () => {
@@ -26,12 +26,12 @@ describe('a result that is not whole says so', { skip, timeout: 600_000 }, () =>
     await page.see('roost-results .result', 'tulips')
     await page.see('roost-results', 'Some chats cannot be searched right now.')
     await page.see('roost-results', 'Some groups cannot be listed right now.')
-    assert.ok(await page.run(async () => (await (await import('/roost.js')).roost.search('tulips')).incomplete))
+    assert.ok(await page.run(async () => (await (await import('/base/roost.js')).roost.search('tulips')).incomplete))
   })
 
   test('the list of chats tells that it lacks some, until it has them', async () => {
     await page.run(async () => {
-      const { roost } = await import('/roost.js')
+      const { roost } = await import('/base/roost.js')
       await roost.logout()
     }).catch(() => {})
     await page.reach('sign-in')
@@ -45,7 +45,7 @@ describe('a result that is not whole says so', { skip, timeout: 600_000 }, () =>
   test('every mention is checked against longer names, also where a search is full', async () => {
     const mentioned = await page.run(async () => {
       const [{ roost }, { learnOutsiders, withOutsiders }, { EVERYBODY, mentionsIn }] =
-        await Promise.all([import('/roost.js'), import('/mentions/outsiders.js'), import('/text/mentions.js')])
+        await Promise.all([import('/base/roost.js'), import('/conversation/composer/outsiders.js'), import('/base/text/mentions.js')])
       const person = name => ({ id: name, name, username: name.replace(' ', '.') })
       const members = ['al', 'bo', 'cy', 'di', 'ed', 'flo', 'gus'].map(person)
       const crowd = Array.from({ length: 60 }, (_, index) => `gus La${index}`)
@@ -65,7 +65,7 @@ describe('a result that is not whole says so', { skip, timeout: 600_000 }, () =>
       const members = Array.from({ length: 51 }, (_, id) => ({ id: `${id}`, name: `n${id}`, username: `n${id}` }))
       const chat = { conversation: { type: 'group', memberCount: members.length }, members, messages: [] }
       const text = members.map(({ name }) => `@${name}`).join(', ')
-      await (await import('/chat/outgoing.js')).mentionsFor(chat, text, null)
+      await (await import('/conversation/composer/outgoing.js')).mentionsFor(chat, text, null)
     })
     await page.seeNote('Only the first 50 people are mentioned')
   })
@@ -75,10 +75,10 @@ describe('a result that is not whole says so', { skip, timeout: 600_000 }, () =>
     const save = seq => notes.send({ text: 'note', meta: { saved: { conversation_id: chat.id, seq } } })
     const saved = await Promise.all(Array.from({ length: 501 }, () => save(chat.messages[0].seq)))
     await page.until(async seq =>
-      (await import('/later/state.js')).later().notes.some(note => note.seq === seq), saved.at(-1).seq)
+      (await import('/features/later/state.js')).later().notes.some(note => note.seq === seq), saved.at(-1).seq)
     await notes.delete(saved.at(-1))
-    await page.until(async () => (await import('/later/state.js')).later().notes.length === 499)
-    await page.run(async () => void await (await import('/dialogs/show.js')).show('../later/dialog'))
+    await page.until(async () => (await import('/features/later/state.js')).later().notes.length === 499)
+    await page.run(async () => void await (await import('/base/on-demand.js')).show('features/later/dialog.js'))
     await page.see('roost-scheduled', 'Older ones are in your notes to yourself.')
     await page.see('roost-scheduled [value=saved]', '1+')
   })

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
 import { test } from 'node:test'
-import { LANGUAGES, chooseLocale, speak, t } from '../language.js'
-import { duration, howMany, origin } from '../text/summary.js'
+import { LANGUAGES, chooseLocale, speak, t } from '../base/language.js'
+import { duration, howMany, origin } from '../base/text/summary.js'
 import { wordsOf } from './support/languages.js'
 
 const folder = new URL('..', import.meta.url)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { until } from '../../../Clients/JavaScript/test/support/clients.js'
-import { MAX_SCANNED, excerptOf, fitting, isFound, onePerMessage, seqsAfter } from '../later/entries.js'
+import { MAX_SCANNED, excerptOf, fitting, isFound, onePerMessage, seqsAfter } from '../features/later/entries.js'
 import { Scene, skip } from './support/scene.js'
 
 const HOUR_MS = 3_600_000
@@ -62,7 +62,7 @@ describe('Later', { skip, timeout: 600_000 }, () => {
     const original = await chat.send('two cups of flour')
     await page.see('roost-message', 'two cups')
     await page.run(async message => {
-      const { show } = await import('/saved/save.js')
+      const { show } = await import('/features/later/saved/save.js')
       await Promise.all([show(message), show(message)])
       await show(message)
     }, original)
@@ -136,7 +136,7 @@ describe('Later', { skip, timeout: 600_000 }, () => {
     await seeStored('seat 43', true)
     await page.reload()
     await page.see('#app')
-    await page.run(async () => void await (await import('/dialogs/show.js')).load('../later/dialog'))
+    await page.run(async () => void await (await import('/base/on-demand.js')).load('features/later/dialog.js'))
     await scene.client('suspend')
     await chat.delete(missed)
     await openLater()
@@ -145,10 +145,10 @@ describe('Later', { skip, timeout: 600_000 }, () => {
     await scene.client('resume')
     await seeStored('seat 42', false)
     await page.run(async aheadMs => {
-      const { roost } = await import('/roost.js')
+      const { roost } = await import('/base/roost.js')
       const now = roost.now
       roost.now = () => now.call(roost) + aheadMs
-      await (await import('/later/state.js')).later().reloadScheduled()
+      await (await import('/features/later/state.js')).later().reloadScheduled()
       delete roost.now
     }, 2 * HOUR_MS)
     await seeStored('seat 43', false)

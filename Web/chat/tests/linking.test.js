@@ -14,7 +14,7 @@ suite('linking a device', { skip: skip || noAxe }, () => {
   const newDevice = () => clients[clients.push(new Roost({ nodes: scene.cluster.urls })) - 1]
   const textOf = async (browser, selector) => browser.run(found => found.innerText, await browser.see(selector))
   const digitsOn = browser => textOf(browser, '.link-digits strong')
-  const userOn = browser => browser.run(async () => (await import('/roost.js')).roost.me.username)
+  const userOn = browser => browser.run(async () => (await import('/base/roost.js')).roost.me.username)
   /** Each name is an origin of its own, and so another device. */
   const addressOf = name => home.replace('127.0.0.1', `${name}.localhost`)
   /** The page reloads by itself, which ends a search that has begun before. */
@@ -169,7 +169,7 @@ suite('linking a device', { skip: skip || noAxe }, () => {
 
   test('with a second factor, the approval needs its code', async () => {
     const totp = (method, value) =>
-      page.run(async (method, value) => (await import('/roost.js')).roost.totp[method](value), method, value)
+      page.run(async (method, value) => (await import('/base/roost.js')).roost.totp[method](value), method, value)
     const [recovery] = await totp('confirm', nextCode((await totp('begin', PASSWORD)).secret))
     const claim = await newDevice().claimLinkCode(await showCode(), 'Phone')
     await page.type('.linking [name=code]', 'wrong' + Key.Enter)

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { createRequire } from 'node:module'
 import { test } from 'node:test'
 import { vectors } from '../../../Clients/JavaScript/test/support/vectors.js'
-import { lexerOf } from '../markdown/lexer.js'
-import { read } from '../markdown/read.js'
-import { markdownWords } from '../text/markdown-words.js'
+import { lexerOf } from '../base/markdown/lexer.js'
+import { read } from '../base/markdown/read.js'
+import { markdownWords } from '../base/text/markdown-words.js'
 import { ANSWER } from './support/answer.js'
 
 const lex = lexerOf(createRequire(import.meta.url)('/usr/share/javascript/marked/marked.min.js'))

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { mentionsAfterEdit } from '../mentions/after-edit.js'
+import { mentionsAfterEdit } from '../conversation/composer/mentions-after-edit.js'
 import {
   EVERYBODY, longerNamesIn, mentionsIn, personBehind, spelling, unreachedIn, withQuoted,
-} from '../text/mentions.js'
-import { beginsNameOf, searchable } from '../text/names.js'
+} from '../base/text/mentions.js'
+import { beginsNameOf, searchable } from '../base/text/names.js'
 
 const person = (username, name = username) => ({ id: username, username, name })
 const people = [

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { MessageWindow } from '../chat/message-window.js'
+import { MessageWindow } from '../conversation/list/message-window.js'
 
 const messages = (from, to) => Array.from({ length: to - from }, (_, index) => ({ id: `m${from + index}` }))
 const shown = (window, list, atEnd) => {

@@ -40,7 +40,7 @@ describe('the notifications of an open page', { skip, timeout: 600_000 }, () => 
 
   test('no notification is forgotten because others are being closed', async () => {
     const listed = await page.run(async () => {
-      const { show, close } = await import('/notifications.js')
+      const { show, close } = await import('/shell/notifications/notifications.js')
       let isShowing = true
       const closing = Array.from({ length: 4 }, async () => { while (isShowing) await close(() => false) })
       const listed = []
@@ -63,7 +63,7 @@ describe('the notifications of an open page', { skip, timeout: 600_000 }, () => 
       const shown = new Set([['a', 2], ['b', 1], ['a', 3], ['a', 1], ['a', 3]]
         .map(([tag, seq]) => ({ tag, data: { seq }, close() { shown.delete(this) } })))
       prototype.getNotifications = () => Promise.resolve([...shown])
-      await (await import('/notifications.js')).close(() => false)
+      await (await import('/shell/notifications/notifications.js')).close(() => false)
       Object.assign(prototype, { getNotifications })
       return [...shown].map(({ tag, data }) => tag + data.seq)
     })
@@ -84,7 +84,7 @@ describe('the notifications of an open page', { skip, timeout: 600_000 }, () => 
     const closes = text => page.until(text => everShown.some(({ body, isClosed }) => body === text && isClosed), text)
     const everShownIn = id => page.run(id => everShown.filter(({ tag }) => tag === id).map(({ body }) => body), id)
     const show = (text, message) =>
-      page.run(async (text, message) => (await import('/notifications.js')).show('Bob', text, message), text, message)
+      page.run(async (text, message) => (await import('/shell/notifications/notifications.js')).show('Bob', text, message), text, message)
 
     test('a deleted message is taken back although it is not the last one', async () => {
       const chat = await scene.group('Quiet')
@@ -105,7 +105,7 @@ describe('the notifications of an open page', { skip, timeout: 600_000 }, () => 
       const chat = await scene.group('Slow')
       // The page waits for the name of a sender who is new to it, and that name is held back.
       await page.run(async () => {
-        const { roost } = await import('/roost.js')
+        const { roost } = await import('/base/roost.js')
         const answer = new Promise(resolve => { globalThis.release = resolve })
         const emit = roost.emit.bind(roost)
         roost.emit = (event, what, ...more) => emit(event, event === 'notice' ? { ...what, sender: {} } : what, ...more)
@@ -147,7 +147,7 @@ describe('the notifications of an open page', { skip, timeout: 600_000 }, () => 
     test("blocking takes a notification back, and a blocked member's mention makes none", async () => {
       await (await cem.openDirect(ann.me.id)).send('hello')
       await shows('hello')
-      await page.run(async id => (await import('/roost.js')).roost.block(id), cem.me.id)
+      await page.run(async id => (await import('/base/roost.js')).roost.block(id), cem.me.id)
       await closes('hello')
 
       const chat = await scene.group('Blocked')

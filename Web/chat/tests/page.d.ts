@@ -2,18 +2,18 @@
 //   tsc --project Web/chat/tests
 
 import type { Message } from '/client.js'
-import type { VoiceNote } from '../attachments/voice-note.js'
-import type { UserAvatar } from '../avatar.js'
-import type { ChatMessage } from '../chat/chat-message.js'
-import type { ChatView } from '../chat/chat-view.js'
-import type { MessageComposer } from '../chat/message-composer.js'
-import type { MessageList } from '../chat/message-list.js'
-import type { PeoplePicker } from '../dialogs/people-picker.js'
-import type { ConversationList } from '../sidebar/conversation-list.js'
-import type { ConversationRow } from '../sidebar/conversation-row.js'
-import type { SearchResults } from '../sidebar/search-results.js'
-import type { SignIn } from '../sign-in.js'
-import type { ThreadPanel } from '../threads/panel.js'
+import type { VoiceNote } from '../conversation/attachments/voice-note.js'
+import type { UserAvatar } from '../conversation/people/avatar.js'
+import type { ChatMessage } from '../conversation/message/chat-message.js'
+import type { ChatView } from '../conversation/chat-view.js'
+import type { MessageComposer } from '../conversation/composer/message-composer.js'
+import type { MessageList } from '../conversation/list/message-list.js'
+import type { PeoplePicker } from '../conversation/people/people-picker.js'
+import type { ConversationList } from '../shell/sidebar/conversation-list.js'
+import type { ConversationRow } from '../shell/sidebar/conversation-row.js'
+import type { SearchResults } from '../shell/sidebar/search-results.js'
+import type { SignIn } from '../shell/sign-in/sign-in.js'
+import type { ThreadPanel } from '../features/threads/panel.js'
 
 declare global {
   interface HTMLElementTagNameMap {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { targetOf } from '../text/links.js'
-import { beginning, isEmoji, parse, sameEmoji } from '../text/parse.js'
+import { targetOf } from '../base/text/links.js'
+import { beginning, isEmoji, parse, sameEmoji } from '../base/text/parse.js'
 
 const kinds = (text, names) => parse(text, names).map(({ kind, text }) => [kind, text])
 

@@ -68,7 +68,7 @@ describe('people', { skip, timeout: 600_000 }, () => {
       await page.showList()
       await page.click('[data-show=settings]')
       await page.type('[name=about]', keys + Key.Enter)
-      await page.until(async about => (await import('/roost.js')).roost.me.about === about, about)
+      await page.until(async about => (await import('/base/roost.js')).roost.me.about === about, about)
       await scene.closeDialogs()
     }
   })

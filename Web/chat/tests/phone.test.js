@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { after, before, describe, test } from 'node:test'
-import { mapLink } from '../phone/map-link.js'
-import { sharedDraft } from '../phone/shared-draft.js'
-import { firstLink } from '../previews/link.js'
-import { savedIn } from '../saved/note.js'
+import { mapLink } from '../base/text/map-link.js'
+import { sharedDraft } from '../shell/phone/shared-draft.js'
+import { firstLink } from '../features/previews/link.js'
+import { savedIn } from '../base/text/saved-note.js'
 import { Scene, skip } from './support/scene.js'
 
 const read = name => readFileSync(new URL(`../${name}`, import.meta.url))
@@ -81,7 +81,7 @@ describe('the chat as an app', { skip, timeout: 600_000 }, () => {
     await page.run(() => dispatchEvent(Object.assign(new Event('beforeinstallprompt'), {
       async prompt() { globalThis.wasPrompted = true },
     })))
-    await page.run(async () => void await (await import('/dialogs/show.js')).show('account'))
+    await page.run(async () => void await (await import('/base/on-demand.js')).show('shell/settings/account.js'))
     await page.click('dialog button', 'Install as an app')
     assert.ok(await page.run(() => globalThis.wasPrompted))
     await scene.closeDialogs()

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { Buffer, File } from 'node:buffer'
 import { test } from 'node:test'
-import { forSending, scaledSize } from '../attachments/photo.js'
+import { forSending, scaledSize } from '../conversation/attachments/photo.js'
 import { HEIC, apng, gif, webp } from './support/pictures.js'
 
 test('animations keep their frames and lose their metadata, whatever they are called', async () => {

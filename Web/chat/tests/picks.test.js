@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { MAX_PICKS, Picks } from '../selecting/picks.js'
-import { transcript } from '../selecting/transcript.js'
+import { MAX_PICKS, Picks } from '../features/selecting/picks.js'
+import { transcript } from '../features/selecting/transcript.js'
 
 // The module explains errors, and so imports the page's helpers.
 globalThis.HTMLElement = class {}
-const { allAtOnce, oneByOne, report } = await import('../selecting/batch.js')
+const { allAtOnce, oneByOne, report } = await import('../conversation/batch.js')
 
 const messages = Array.from({ length: 150 }, (_, index) => ({ seq: index + 1, deleted: index === 3 }))
 const seqs = list => list.map(each => (each.message ?? each).seq)

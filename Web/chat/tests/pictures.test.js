@@ -5,8 +5,8 @@ import { after, before, describe, test } from 'node:test'
 import { until } from '../../../Clients/JavaScript/test/support/clients.js'
 import {
   isLapsed, isPlainPicture, isShownBy, MAX_STORED_BYTES, MAX_STORED_PICTURES, overLimit,
-} from '../attachments/picture-rules.js'
-import { changeView, WHOLE } from '../attachments/zoom.js'
+} from '../conversation/attachments/picture-rules.js'
+import { changeView, WHOLE } from '../conversation/attachments/zoom.js'
 import { Key } from './support/browser.js'
 import { paint } from './support/pictures.js'
 import { Scene, skip } from './support/scene.js'
@@ -73,7 +73,7 @@ describe('pictures on the device', { skip, timeout: 600_000 }, () => {
 
   /** A picture has two records: its description and its bytes. */
   const waitForRecords = (id, count) => page.until(async (id, count) => {
-    const { pictureDatabase } = await import(`${FILES}forget-account.js`)
+    const { pictureDatabase } = await import(`${FILES}conversation/forget-account.js`)
     const found = await Promise.all(['entries', 'blobs'].map(table => pictureDatabase.read(table, id, id)))
     return found.flat().length === count
   }, id, count)
@@ -169,7 +169,7 @@ describe('pictures on the device', { skip, timeout: 600_000 }, () => {
     // The test does not wait for an hour, so it brings the stored time forward.
     await page.run(async (id, { conversationId, seq }) => {
       const [{ openStore }, { roost }] =
-        await Promise.all([import(`${FILES}attachments/pictures.js`), import(`${FILES}roost.js`)])
+        await Promise.all([import(`${FILES}conversation/attachments/pictures.js`), import(`${FILES}base/roost.js`)])
       await openStore().add(id, { conversationId, seq, expiresAt: roost.now() + 100 }, Promise.resolve(new Blob(['x'])))
     }, id, { conversationId: message.conversationId, seq: message.seq })
     await waitUntilRemoved(id)

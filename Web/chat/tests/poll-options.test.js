@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { speak } from '../language.js'
-import { problemsOf, withSpareField } from '../polls/options.js'
+import { speak } from '../base/language.js'
+import { problemsOf, withSpareField } from '../features/polls/options.js'
 import { wordsOf } from './support/languages.js'
 
 speak('en', wordsOf('en'))

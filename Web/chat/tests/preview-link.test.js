@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { firstLink, webAddress } from '../previews/link.js'
+import { firstLink, webAddress } from '../features/previews/link.js'
 
 test('the first link outside code is previewed, unless it has a password', () => {
   const texts = ['`http://a.test` www.b.test/x, http://c.test', 'https://ann:secret@a.test', 'http://[', 'no link']

@@ -69,7 +69,7 @@ describe('link previews', { skip, timeout: 600_000 }, () => {
     await paste(`http://${host}/plain`)
     await page.see('roost-composer .card', 'Page plain')
     await scene.open('Removing')
-    const kept = await page.run(async id => (await import('/chat/drafts.js')).draftOf(id).link, chat.id)
+    const kept = await page.run(async id => (await import('/conversation/drafts.js')).draftOf(id).link, chat.id)
     assert.deepEqual([kept.url, kept.preview], [`http://${host}/plain`, null])
     assert.equal((await scene.say(chat, '')).preview, null)
   })

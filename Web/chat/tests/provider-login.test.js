@@ -82,7 +82,7 @@ describe('signing in at an identity provider', { skip: noScene || noProvider, ti
   /** The button of the settings may load the page twice, so this does without it. */
   async function signOut() {
     await navigate(() => page.run(() => {
-      import('/roost.js').then(({ roost }) => roost.logout())
+      import('/base/roost.js').then(({ roost }) => roost.logout())
     }))
     await page.see('.providers')
   }
@@ -124,7 +124,7 @@ describe('signing in at an identity provider', { skip: noScene || noProvider, ti
     await enter('ann@acme.example')
     await page.see('roost-view header', 'Chess')
     await page.see('roost-event', 'joined')
-    const me = await page.run(async () => (await import('/roost.js')).roost.me)
+    const me = await page.run(async () => (await import('/base/roost.js')).roost.me)
     assert.deepEqual([me.username, me.name], ['acme:ann@acme.example', 'Ann Müller'])
     assert.equal(await page.run(() => location.search), '')
     assert.deepEqual([...finishers], [NODES + 3])
@@ -138,7 +138,7 @@ describe('signing in at an identity provider', { skip: noScene || noProvider, ti
     await page.inAnotherTab(async () => {
       await page.visit(link)
       await page.see('#app')
-      const me = await page.run(async () => (await import('/roost.js')).roost.me)
+      const me = await page.run(async () => (await import('/base/roost.js')).roost.me)
       assert.equal(me.username, 'acme:ann@acme.example')
     })
     assert.equal((await post('finish', { ticket, url: link.replace(CHAT, DASHBOARD) })).code, 'wrong_return_address')

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { parseQuery, periodOf, spell } from '../sidebar/query.js'
+import { parseQuery, periodOf, spell } from '../conversation/search/query.js'
 
 const read = text => {
   const { words, operators } = parseQuery(text)

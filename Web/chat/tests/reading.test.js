@@ -155,13 +155,13 @@ describe('reading', { skip, timeout: 600_000 }, () => {
   test('days are named by the time of the cluster', async () => {
     await page.run(async () => {
       const tomorrow = new Date().setHours(36)
-      ;(await import('/roost.js')).roost.now = () => tomorrow
+      ;(await import('/base/roost.js')).roost.now = () => tomorrow
     })
     const chat = await scene.openGroup('Calendar')
     await chat.send('what day is it?')
     await page.see('roost-message [data-part=day]', 'Yesterday')
     await page.seeInList('Yesterday', ':has([aria-current=page]) time')
-    await page.run(async () => { delete (await import('/roost.js')).roost.now })
+    await page.run(async () => { delete (await import('/base/roost.js')).roost.now })
   })
 
   test('the dates of an open chat follow the calendar', async () => {
@@ -170,12 +170,12 @@ describe('reading', { skip, timeout: 600_000 }, () => {
     const { sentAt } = await chat.send({ text: 'sleep well', thread: seq })
     await page.see('.replies time')
     await page.run(async sentAt => {
-      (await import('/roost.js')).roost.now = () => new Date(sentAt).setHours(36)
+      (await import('/base/roost.js')).roost.now = () => new Date(sentAt).setHours(36)
       document.dispatchEvent(new Event('visibilitychange'))
     }, sentAt)
     await page.see('.replies time', new Date(sentAt).toLocaleString('en-US', { month: 'short' }))
     assert.notEqual(await page.run(() => $('.day:not([hidden])').textContent), 'Today')
-    await page.run(async () => { delete (await import('/roost.js')).roost.now })
+    await page.run(async () => { delete (await import('/base/roost.js')).roost.now })
   })
 
   test('each line has its own direction, and a block of code has no line for its language', async () => {
@@ -259,10 +259,10 @@ describe('reading', { skip, timeout: 600_000 }, () => {
 
   test('a chat is muted by the time of the cluster', async () => {
     const chat = await scene.openGroup('Noisy')
-    await page.run(async () => { (await import('/roost.js')).roost.now = () => 4e12 })
+    await page.run(async () => { (await import('/base/roost.js')).roost.now = () => 4e12 })
     await page.click('[data-part=more]')
     await page.click('.menu button', '8 hours')
-    await page.run(async () => { delete (await import('/roost.js')).roost.now })
+    await page.run(async () => { delete (await import('/base/roost.js')).roost.now })
     await until(ann.conversations(), list => list.get(chat.id)?.mutedUntil === 4e12 + 8 * 3_600_000)
   })
 
@@ -286,7 +286,7 @@ describe('reading', { skip, timeout: 600_000 }, () => {
 
 /** In the page: connects anew, with a clock that is ahead until that is done. */
 async function reconnect(aheadMs) {
-  const { roost } = await import('/roost.js')
+  const { roost } = await import('/base/roost.js')
   await roost.close()
   roost.now = () => Date.now() + aheadMs
   await roost.connect()

@@ -3,10 +3,10 @@ import { Buffer } from 'node:buffer'
 import process from 'node:process'
 import { after, before, describe, test } from 'node:test'
 import { until } from '../../../Clients/JavaScript/test/support/clients.js'
-import { fingerprintOf, isRevision } from '../scheduled/attempt.js'
-import { Hold } from '../scheduled/hold.js'
-import { dueAtOf, isPaused, pausing } from '../scheduled/pause.js'
-import { fieldValue, parseTime, presets } from '../scheduled/times.js'
+import { fingerprintOf, isRevision } from '../features/later/scheduled/attempt.js'
+import { Hold } from '../features/later/scheduled/hold.js'
+import { dueAtOf, isPaused, pausing } from '../features/later/scheduled/pause.js'
+import { fieldValue, parseTime, presets } from '../features/later/scheduled/times.js'
 import { Key } from './support/browser.js'
 import { Scene, skip } from './support/scene.js'
 
@@ -32,7 +32,7 @@ test('a chosen time must exist and lie within a year', () => {
 
 test('a failure is never told in the words of the API', async () => {
   globalThis.HTMLElement ??= class {}
-  const { whyFailed } = await import('../scheduled/words.js')
+  const { whyFailed } = await import('../features/later/scheduled/words.js')
   assert.equal(whyFailed({ code: 'of_a_later_version', detail: 'x', message: 'x' }), 'That did not work.')
 })
 
@@ -167,7 +167,7 @@ describe('later', { skip, timeout: 600_000 }, () => {
     await scene.closeDialogs()
     context.after(await page.beforeEachPage(setClockBack))
     await page.reload()
-    await page.until(async () => (await import('/roost.js')).roost?.status === 'online')
+    await page.until(async () => (await import('/base/roost.js')).roost?.status === 'online')
     await page.see('.scheduled', '1 scheduled')
     const earliest = ann.now() + 0.9 * HOUR_MS
     await chooseUnderAttach('Send later')
@@ -188,7 +188,7 @@ describe('later', { skip, timeout: 600_000 }, () => {
       await page.see('dialog .error', 'No connection')
       await scene.closeDialogs()
     }
-    await page.run(async () => void delete (await import('/roost.js')).roost.schedule)
+    await page.run(async () => void delete (await import('/base/roost.js')).roost.schedule)
     assert.deepEqual((await scheduledIn(chat)).map(({ text }) => text), ['see you at 9:30'])
     await page.see('.scheduled', '1 scheduled')
     await scene.say(chat, '')
@@ -201,17 +201,17 @@ describe('later', { skip, timeout: 600_000 }, () => {
     await page.click('.scheduled')
     await page.click('roost-scheduled button', 'Edit')
     await page.type('dialog textarea', ' and second')
-    await page.until(async at => (await import('/later/state.js')).later().scheduled[0].at > at, item.at)
+    await page.until(async at => (await import('/features/later/state.js')).later().scheduled[0].at > at, item.at)
     await page.pressAt({ x: 3, y: 3 })
     await page.click('.ask button', 'Cancel')
     await page.run(async () => {
-      const { roost } = await import('/roost.js')
+      const { roost } = await import('/base/roost.js')
       const now = roost.now
       roost.now = () => now.call(roost) + 101_000
       document.dispatchEvent(new Event('visibilitychange'))
     })
     await page.see('form.schedule small', 'Its time has come')
-    await page.run(async () => void delete (await import('/roost.js')).roost.now)
+    await page.run(async () => void delete (await import('/base/roost.js')).roost.now)
     await ann.reschedule(item, { at: ann.now() })
     await until(chat, () => chat.messages.length === 1)
     await page.click('dialog .primary', 'Save')
@@ -221,7 +221,7 @@ describe('later', { skip, timeout: 600_000 }, () => {
   })
 
   const seePaused = () =>
-    page.until(async () => (await import('/later/state.js')).later().scheduled.some(({ meta }) => meta?.paused))
+    page.until(async () => (await import('/features/later/state.js')).later().scheduled.some(({ meta }) => meta?.paused))
   async function beginEdit(addition) {
     await page.click('.scheduled')
     await page.click('roost-scheduled button', 'Edit')
@@ -287,7 +287,7 @@ describe('later', { skip, timeout: 600_000 }, () => {
     await ann.reschedule(item, pausing(item, ann.now() - 300 * 24 * HOUR_MS))
     const soon = ann.now() + 100 * 24 * HOUR_MS
     await page.until(async soon =>
-      (await import('/later/state.js')).later().scheduled.some(({ at }) => at > soon), soon)
+      (await import('/features/later/state.js')).later().scheduled.some(({ at }) => at > soon), soon)
     assert.equal(dueAtOf((await scheduledIn(chat))[0]), item.at)
     await ann.unschedule(item)
   })
@@ -343,7 +343,7 @@ describe('later', { skip, timeout: 600_000 }, () => {
 
 /** In the page: a node gets each scheduled message, but the page is told that it has not. */
 async function loseResponses() {
-  const { roost } = await import('/roost.js')
+  const { roost } = await import('/base/roost.js')
   const schedule = roost.schedule.bind(roost)
   roost.schedule = (...args) => schedule(...args).then(() => Promise.reject({ code: 'unreachable' }))
 }

@@ -34,7 +34,7 @@ describe('selecting messages, and the colours of code', { skip, timeout: 600_000
     await pick('fourth')
     await seeCount(3)
     await page.run(async () => {
-      const { roost } = await import('/roost.js')
+      const { roost } = await import('/base/roost.js')
       const forward = roost.forward.bind(roost)
       roost.forward = (message, id) => {
         if (message.text !== 'fourth') return forward(message, id)
@@ -60,7 +60,7 @@ describe('selecting messages, and the colours of code', { skip, timeout: 600_000
     await page.type('dialog input', 'Strict')
     await page.until(() => $$('dialog li').length === 1)
     await page.run(async () => {
-      const { roost } = await import('/roost.js')
+      const { roost } = await import('/base/roost.js')
       const forward = roost.forward.bind(roost)
       roost.forward = (message, id) => {
         delete roost.forward
@@ -72,7 +72,7 @@ describe('selecting messages, and the colours of code', { skip, timeout: 600_000
     await page.click('dialog li > button', 'Send')
     await until(strict, () => strict.messages.at(-1)?.text === 'first')
     const texts = await page.run(async id => {
-      const opened = await (await import('/roost.js')).roost.open(id)
+      const opened = await (await import('/base/roost.js')).roost.open(id)
       const { messages } = opened
       opened.close()
       return messages.map(({ text }) => text.slice(0, 10))

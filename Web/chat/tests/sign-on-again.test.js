@@ -34,7 +34,7 @@ describe('a single sign-on that expires', { skip: noScene || noProvider, timeout
     await cluster?.stop()
   })
 
-  const me = () => page.run(async () => (await import('/roost.js')).roost.me)
+  const me = () => page.run(async () => (await import('/base/roost.js')).roost.me)
   const signOnRecord = () => page.run(() => JSON.parse(localStorage['roost.sign-on'] ?? 'null'))
   const changeRecord = change => page.run(change => {
     localStorage['roost.sign-on'] = JSON.stringify({ ...JSON.parse(localStorage['roost.sign-on'] ?? '{}'), ...change })
@@ -63,10 +63,10 @@ describe('a single sign-on that expires', { skip: noScene || noProvider, timeout
   /** Lets the sign-on expire under the open page. */
   async function expire(madeAt = 0) {
     await changeRecord({ madeAt })
-    await page.run(async () => (await import('/roost.js')).roost.close())
+    await page.run(async () => (await import('/base/roost.js')).roost.close())
     await page.run(expireToken)
     await page.run(() => document.body.classList.add('old'))
-    await page.run(async () => void (await import('/roost.js')).roost.connect().catch(() => {}))
+    await page.run(async () => void (await import('/base/roost.js')).roost.connect().catch(() => {}))
   }
 
   /** Ends a call, and has the page check for a quiet moment more often than it would by itself. */
@@ -90,7 +90,7 @@ describe('a single sign-on that expires', { skip: noScene || noProvider, timeout
   test('is replaced without a click, in the same chat, with its draft and its unsent message', async () => {
     await page.see('roost-message', 'a secret move')
     await withTrips(1, async () => {
-      await page.run(async () => (await import('/roost.js')).roost.suspend())
+      await page.run(async () => (await import('/base/roost.js')).roost.suspend())
       await page.send('not sent yet', 'half a thought')
       await page.see('roost-message [data-state=sending]')
       await expire()
@@ -112,7 +112,7 @@ describe('a single sign-on that expires', { skip: noScene || noProvider, timeout
       await changeRecord({ replaceAt: 1 })
       // The page asks for the lock, and has its answer before a later request gets one.
       await page.run(async () => {
-        await import('/sign-on-again.js')
+        await import('/shell/sign-in/sign-on-again.js')
         dispatchEvent(new Event('online'))
         await navigator.locks.query()
       })
@@ -221,7 +221,7 @@ describe('a single sign-on that expires', { skip: noScene || noProvider, timeout
       await page.reach('[name=sub]')
       await page.type('[name=sub]', sub + Key.Enter)
       await page.reach('#app')
-      await page.until(async () => (await import('/roost.js')).roost.status === 'online')
+      await page.until(async () => (await import('/base/roost.js')).roost.status === 'online')
       await page.seeNo('paused')
       await page.click('[data-show=settings]')
       await page.click('dialog > button', 'Sign out')

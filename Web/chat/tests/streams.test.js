@@ -73,7 +73,7 @@ describe('streamed answers', { skip, timeout: 600_000 }, () => {
   test('it is read when it ends on screen, and unread when it ends after the user has left', async () => {
     const chat = await scene.openGroup('Reading')
     const mark = () => page.run(async id => {
-      const { readSeq, unread } = (await import('/roost.js')).roost.conversations().get(id)
+      const { readSeq, unread } = (await import('/base/roost.js')).roost.conversations().get(id)
       return [readSeq, unread]
     }, chat.id)
     const reaches = (...wanted) => eventually(async () => `${await mark()}` === `${wanted}`)
@@ -106,7 +106,7 @@ describe('streamed answers', { skip, timeout: 600_000 }, () => {
   test('a page streams too, with the code that it loads for that', async () => {
     const chat = await scene.openGroup('From the page')
     await page.run(async id => {
-      const { roost } = await import('/roost.js')
+      const { roost } = await import('/base/roost.js')
       await (await roost.open(id)).stream(['one ', 'two'])
     }, chat.id)
     await until(chat, ({ messages }) => messages[0]?.text === 'one two' && !messages[0].streaming)

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { speak } from '../language.js'
-import { nearMatch, withoutSigns } from '../text/excerpt.js'
-import { duration, speaker, summary } from '../text/summary.js'
+import { speak } from '../base/language.js'
+import { nearMatch, withoutSigns } from '../base/text/excerpt.js'
+import { duration, speaker, summary } from '../base/text/summary.js'
 import { wordsOf } from './support/languages.js'
 
 speak('en', wordsOf('en'))

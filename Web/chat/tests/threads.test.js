@@ -39,7 +39,7 @@ describe('threads', { skip, timeout: 600_000 }, () => {
     await page.click('roost-thread .also')
     await page.until(async key => {
       const { indexedDBStore } = await import('/client.js')
-      const { own } = await import('/storage.js')
+      const { own } = await import('/base/storage.js')
       return (await indexedDBStore(own('roost-drafts')).read('drafts', key, key)).length
     }, `${chat.id}/${root.seq}`)
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { speak } from '../language.js'
-import { day, lastSeen } from '../text/time.js'
+import { speak } from '../base/language.js'
+import { day, lastSeen } from '../base/text/time.js'
 
 speak('en-GB', {})
 

@@ -245,7 +245,7 @@ async function settings() {
   await lookAndClose('link-a-device', '.linking figure:has(svg)')
   await page.click('roost-conversation a', 'مرحبا')
   await page.see('roost-message', 'مرحبا')
-  await page.run(async () => (await import('/roost.js')).roost.close())
+  await page.run(async () => (await import('/base/roost.js')).roost.close())
   await page.send('Yes!')
   await look('offline', 'roost-connection p')
 }

@@ -11,22 +11,22 @@ import { Scene, skip } from './support/scene.js'
  * leads on to them. The others say what keeps their text.
  */
 const FIELDS = {
-  'dialogs/details.js': { count: 2, dialog: 'details', click: ['summary', 'Group settings'] },
-  'dialogs/new-group.js': { count: 2, dialog: 'new-group' },
-  'dialogs/report.js': { count: 1, dialog: 'report' },
-  'dialogs/settings.js': { count: 2, dialog: 'settings' },
-  'programs/credentials.js': { count: 1, dialog: 'details', click: ['summary', 'Incoming webhooks'] },
-  'quiet/status.js': { count: 1, dialog: 'settings', click: ['button', 'Set a status'] },
-  'team/settings.js': { count: 1, dialog: '../team/page', click: ['summary', 'Name and logo'] },
-  'team/setup.js': { count: 1, dialog: '../team/setup', click: ['button', 'Continue'] },
-  'scheduled/edit.js': { count: 1, keptBy: 'its dialog; see scheduled.test.js' },
-  'polls/new-poll.js': { count: 2, keptBy: 'a draft; see polls.test.js' },
-  'messenger.html': { count: 1, keptBy: 'a draft, or as an unfinished edit' },
+  'conversation/dialogs/details.js': { count: 2, dialog: 'conversation/dialogs/details.js', click: ['summary', 'Group settings'] },
+  'shell/dialogs/new-group.js': { count: 2, dialog: 'shell/dialogs/new-group.js' },
+  'features/reports/report.js': { count: 1, dialog: 'features/reports/report.js' },
+  'shell/dialogs/settings.js': { count: 2, dialog: 'shell/dialogs/settings.js' },
+  'features/programs/credentials.js': { count: 1, dialog: 'conversation/dialogs/details.js', click: ['summary', 'Incoming webhooks'] },
+  'shell/settings/status.js': { count: 1, dialog: 'shell/dialogs/settings.js', click: ['button', 'Set a status'] },
+  'features/team/settings.js': { count: 1, dialog: 'features/team/page.js', click: ['summary', 'Name and logo'] },
+  'features/team/setup.js': { count: 1, dialog: 'features/team/setup.js', click: ['button', 'Continue'] },
+  'features/later/scheduled/edit.js': { count: 1, keptBy: 'its dialog; see scheduled.test.js' },
+  'features/polls/new-poll.js': { count: 2, keptBy: 'a draft; see polls.test.js' },
+  'shell/messenger.html': { count: 1, keptBy: 'a draft, or as an unfinished edit' },
   'index.html': { count: 2, keptBy: 'the sign-in, which holds updates back' },
-  'devices/claim.js': { count: 1, keptBy: 'insteadOfSignIn, which holds updates back' },
-  'groups/deletion.js': { count: 1, keptBy: 'nothing, since it only repeats the name of the group' },
-  'dialogs/dialog.js': { count: 1, keptBy: 'whoever calls field' },
-  'groups/description.js': { count: 1, keptBy: 'whoever calls descriptionField' },
+  'shell/devices/claim.js': { count: 1, keptBy: 'insteadOfSignIn, which holds updates back' },
+  'conversation/groups/deletion.js': { count: 1, keptBy: 'nothing, since it only repeats the name of the group' },
+  'base/ui/dialog.js': { count: 1, keptBy: 'whoever calls field' },
+  'conversation/groups/description.js': { count: 1, keptBy: 'whoever calls descriptionField' },
 }
 
 test('each field for writing is listed with what keeps its text', () => {
@@ -35,7 +35,7 @@ test('each field for writing is listed with what keeps its text', () => {
 
 test('each dialog is made by openDialog, which guards its fields, or is a question', () => {
   const makers = sources().filter(([, text]) => /[eE]lement\('dialog'|<dialog/.test(text)).map(([path]) => path)
-  assert.deepEqual(makers.sort(), ['ask.js', 'dialogs/dialog.js'])
+  assert.deepEqual(makers.sort(), ['base/ui/ask.js', 'base/ui/dialog.js'])
 })
 
 describe('nothing that was typed is lost or sent twice', { skip, timeout: 600_000 }, () => {
@@ -62,9 +62,9 @@ describe('nothing that was typed is lost or sent twice', { skip, timeout: 600_00
   after(() => scene?.stop())
 
   const showDialog = name => page.run(async (name, id) => {
-    const chat = await (await import('/roost.js')).roost.open(id)
-    const subject = { details: [chat], report: [chat.messages.at(-1)] }[name] ?? []
-    await (await import('/dialogs/show.js')).show(name, ...subject)
+    const chat = await (await import('/base/roost.js')).roost.open(id)
+    const subject = { details: [chat], report: [chat.messages.at(-1)] }[/([\w-]+)\.js$/.exec(name)[1]] ?? []
+    await (await import('/base/on-demand.js')).show(name, ...subject)
   }, name, own.id)
   const allowsReload = () => page.run(() =>
     ['beforeunload', 'roost-update'].every(type => dispatchEvent(new Event(type, { cancelable: true }))))
@@ -108,7 +108,7 @@ describe('nothing that was typed is lost or sent twice', { skip, timeout: 600_00
       }
       await Promise.all([ann.updateProfile({ about: path }), ann.team.update({ name: path }), own.setDescription(path)])
       await page.until(async (path, id) => {
-        const { roost } = await import('/roost.js')
+        const { roost } = await import('/base/roost.js')
         return [roost.me.about, roost.conversations().get(id).description, document.title].every(t => t?.includes(path))
       }, path, own.id)
       await failRequests('before')
@@ -124,7 +124,7 @@ describe('nothing that was typed is lost or sent twice', { skip, timeout: 600_00
   }
 
   test('a folded section keeps its text, a saved form closes at once, and deleting comes last', async () => {
-    await showDialog('details')
+    await showDialog('conversation/dialogs/details.js')
     await page.click('summary', 'Group settings')
     await page.type('dialog textarea', ' and more')
     await page.run(() => new Promise(resolve => {
@@ -143,7 +143,7 @@ describe('nothing that was typed is lost or sent twice', { skip, timeout: 600_00
   })
 
   test('after a lost response, creating again gives one group, with what was changed since', async () => {
-    await showDialog('new-group')
+    await showDialog('shell/dialogs/new-group.js')
     await page.type('dialog [name=name]', 'Once')
     await failRequests('after')
     await page.run(() => [1, 2].forEach(() => $('dialog form').requestSubmit()))

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { UnseenMentions } from '../mentions/unseen.js'
+import { UnseenMentions } from '../features/mentions/unseen.js'
 
 /** The mark is at 10, and an earlier visit has passed the mention at 4. */
 function mentions() {

@@ -21,35 +21,35 @@ const DROPPING = new RegExp([
 /** For each file with such calls: what it has to ask or warn with, or else in words why nothing is lost unasked. */
 const GUARDS = {
   'app.js forgetAccount': 'the sign-in has ended already',
-  'chat/chat-view.js dropDraft': 'the group has been deleted',
-  'chat/conversation-menu.js block': /unsentWarning\(/,
-  'chat/message-composer.js dropDraft': 'the draft is sent, or moves to another key',
-  'chat/message-composer.js dropEdit': /ask\(t\('Discard what you have typed/,
-  'chat/message-menu.js discard': /ask\(t\('Delete this message/,
-  'chat/unfinished-edits.js dropEdit': 'the edit changes nothing, or becomes a draft',
-  'devices/claim.js finish': /whoWouldLose\(/,
-  'devices/list.js removeDevice': /Its drafts and unsent messages are deleted[^]*mayDropUnsent\(/,
-  'dialogs/account.js deleteAccount': /mayDropUnsent\(/,
-  'dialogs/account.js forgetAccount': /mayDropUnsent\(/,
-  'dialogs/account.js logout': /mayDropUnsent\(/,
-  'dialogs/details.js leave': /unsentWarning\(/,
-  'dialogs/forward.js discard': 'the refused copies are sent again',
+  'conversation/chat-view.js dropDraft': 'the group has been deleted',
+  'conversation/conversation-menu.js block': /unsentWarning\(/,
+  'conversation/composer/message-composer.js dropDraft': 'the draft is sent, or moves to another key',
+  'conversation/composer/message-composer.js dropEdit': /ask\(t\('Discard what you have typed/,
+  'conversation/message/message-menu.js discard': /ask\(t\('Delete this message/,
+  'conversation/composer/unfinished-edits.js dropEdit': 'the edit changes nothing, or becomes a draft',
+  'shell/devices/claim.js finish': /whoWouldLose\(/,
+  'shell/devices/list.js removeDevice': /Its drafts and unsent messages are deleted[^]*mayDropUnsent\(/,
+  'shell/settings/account.js deleteAccount': /mayDropUnsent\(/,
+  'shell/settings/account.js forgetAccount': /mayDropUnsent\(/,
+  'shell/settings/account.js logout': /mayDropUnsent\(/,
+  'conversation/dialogs/details.js leave': /unsentWarning\(/,
+  'conversation/dialogs/forward.js discard': 'the refused copies are sent again',
   'element.js forgetAccount': 'a node has ended the sign-in',
-  'forget-account.js forgetAccount': 'somebody else has signed in already',
-  'forget-account.js forgetDrafts': 'its callers are listed here',
-  'groups/deletion.js deleteGroup': /unsentWarning\(/,
-  'messenger.js dropDraft': 'the group has been deleted',
-  'provider-login.js finishLogin': 'the sign-in page warns above the buttons of the providers',
-  'scheduled/edit.js dropEdit': /DISCARDED/,
-  'scheduled/row.js dropEdit': /await ask\(/,
-  'scheduled/row.js unschedule': /await ask\(/,
-  'scheduled/send-later.js dropDraft': 'a node has the draft',
-  'scheduled/send-later.js unschedule': 'the same draft is sent at once',
-  'scheduled/unfinished.js dropEdit': 'the edit becomes a draft',
-  'second-factor/sign-in.js login': 'the sign-in form has asked before the code',
-  'sign-in.js login': /whoWouldLose\(username\)/,
-  'sign-in.js register': /whoWouldLose\(username\)/,
-  'threads/panel.js dropDraft': 'the draft moves to the chat',
+  'conversation/forget-account.js forgetAccount': 'somebody else has signed in already',
+  'conversation/forget-account.js forgetDrafts': 'its callers are listed here',
+  'conversation/groups/deletion.js deleteGroup': /unsentWarning\(/,
+  'shell/messenger.js dropDraft': 'the group has been deleted',
+  'shell/sign-in/provider-login.js finishLogin': 'the sign-in page warns above the buttons of the providers',
+  'features/later/scheduled/edit.js dropEdit': /DISCARDED/,
+  'features/later/scheduled/row.js dropEdit': /await ask\(/,
+  'features/later/scheduled/row.js unschedule': /await ask\(/,
+  'features/later/scheduled/send-later.js dropDraft': 'a node has the draft',
+  'features/later/scheduled/send-later.js unschedule': 'the same draft is sent at once',
+  'features/later/scheduled/unfinished.js dropEdit': 'the edit becomes a draft',
+  'shell/second-factor/sign-in.js login': 'the sign-in form has asked before the code',
+  'shell/sign-in/sign-in.js login': /whoWouldLose\(username\)/,
+  'shell/sign-in/sign-in.js register': /whoWouldLose\(username\)/,
+  'features/threads/panel.js dropDraft': 'the draft moves to the chat',
 }
 
 test('every call that can drop something unsent is guarded', () => {
@@ -90,7 +90,7 @@ describe('what is unsent', { skip, timeout: 600_000 }, () => {
     $('textarea').value = ''
     $('textarea').dispatchEvent(new Event('input', { bubbles: true }))
   })
-  const allSent = () => page.until(async () => (await import('/roost.js')).roost.pending === 0)
+  const allSent = () => page.until(async () => (await import('/base/roost.js')).roost.pending === 0)
 
   const WAITING = {
     'a message': () => page.send('from the tunnel'),
@@ -107,7 +107,7 @@ describe('what is unsent', { skip, timeout: 600_000 }, () => {
       await page.see('roost-message', 'hello')
       await scene.client('suspend')
       await act()
-      await page.until(async () => (await import('/roost.js')).roost.pending === 1)
+      await page.until(async () => (await import('/base/roost.js')).roost.pending === 1)
       await seeQuestion('Waiting to be sent: 1')
       await scene.client('resume')
       await until(chat, () => chat.messages.length === 2 || chat.messages[0].reactions.length > 0)
@@ -124,7 +124,7 @@ describe('what is unsent', { skip, timeout: 600_000 }, () => {
     await page.see('roost-message [data-state=failed]')
     await seeQuestion('Could not be sent: 1')
     await page.run(async id => {
-      const chat = await (await import('/roost.js')).roost.open(id)
+      const chat = await (await import('/base/roost.js')).roost.open(id)
       chat.discard(chat.messages.at(-1))
       chat.close()
     }, chat.id)
@@ -157,7 +157,7 @@ describe('what is unsent', { skip, timeout: 600_000 }, () => {
     await page.click('.ask button', 'Cancel')
     await scene.closeDialogs()
     await scene.open('Files')
-    await page.run(async () => void await (await import('/dialogs/show.js')).show('details', $('roost-messages').chat))
+    await page.run(async () => void await (await import('/base/on-demand.js')).show('conversation/dialogs/details.js', $('roost-messages').chat))
     await page.click('dialog button', 'Leave')
     await page.see('.ask', 'will not be sent')
     await page.click('.ask button', 'Cancel')
@@ -166,7 +166,7 @@ describe('what is unsent', { skip, timeout: 600_000 }, () => {
 
   test('no draft loses its files, however many there are', async () => {
     const kept = await page.run(async () => {
-      const { draftOf, dropDraft, keepDraft } = await import('/chat/drafts.js')
+      const { draftOf, dropDraft, keepDraft } = await import('/conversation/drafts.js')
       const keys = Array.from({ length: 60 }, (_, index) => `many${index}`)
       for (const key of keys) keepDraft(key, { files: [new File(['x'], 'x.txt')] })
       const count = keys.filter(key => draftOf(key).files.length).length
@@ -180,7 +180,7 @@ describe('what is unsent', { skip, timeout: 600_000 }, () => {
     const calls = () => page.run(() => Number(sessionStorage.persistCalls ?? 0))
     const reload = async () => {
       await page.reload()
-      await page.until(async () => (await import('/roost.js')).roost?.status === 'online')
+      await page.until(async () => (await import('/base/roost.js')).roost?.status === 'online')
       await page.see('textarea')
     }
     const chat = await scene.openGroup('Storage')

@@ -31,7 +31,7 @@ suite('versions of the page', { skip }, () => {
     proxy.hangs = path => path.includes('/selection.js')
     context.after(() => { proxy.hangs = () => false })
     assert.deepEqual(proxy.asked.filter(proxy.hangs), [])
-    assert.equal(await page.run(async () => typeof (await import('/dialogs/selection.js')).show), 'function')
+    assert.equal(await page.run(async () => typeof (await import('/conversation/dialogs/selection.js')).show), 'function')
   })
 
   test('a page that misses a file after an upgrade moves to the new version, with its draft', async () => {
@@ -52,7 +52,7 @@ suite('versions of the page', { skip }, () => {
     proxy.asked.length = 0
     await page.reload()
     await page.see('roost-message', 'At noon?')
-    assert.deepEqual(proxy.asked.filter(path => /\/(chunk-)?(app|client|messenger)\./.test(path)), [])
+    assert.deepEqual(proxy.asked.filter(path => /\/(chunk-(shell\.)?)?(app|client|messenger)\./.test(path)), [])
   })
 
   test('an update keeps the reading position', async () => {
@@ -62,7 +62,7 @@ suite('versions of the page', { skip }, () => {
     await page.run(() => $('roost-messages').toLatest())
     await page.until(() => !$('roost-messages').chat.conversation.unread)
     await page.run(() => $('roost-messages').jumpTo(20))
-    await page.run(async () => { globalThis.updates = await import('/updates.js') })
+    await page.run(async () => { globalThis.updates = await import('/base/updates.js') })
     proxy.versions = [real, 'cccccccccccc']
     await page.run(() => void updates.updateNow())
     await reaches('cccccccccccc')
@@ -91,7 +91,7 @@ suite('versions of the page', { skip }, () => {
   })
 
   test('the page asks again if its node was still away when the connection came back', async () => {
-    await page.until(async () => (await import('/roost.js')).roost.status === 'online')
+    await page.until(async () => (await import('/base/roost.js')).roost.status === 'online')
     await page.run(() => {
       const start = setTimeout
       // The check is the function that is due after 15 seconds, and again after five minutes.

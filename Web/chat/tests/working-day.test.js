@@ -107,11 +107,11 @@ describe('a working day', { skip: skip || noAxe || isPhone, timeout: 600_000 }, 
     await outsider.updateProfile({ name: 'Anna Karlsson Berg' })
     const text = '@anna karlsson berg is right'
     async function write() {
-      await page.until(async () => (await (await import('/roost.js')).roost.findPeople('karlsson berg')).length)
+      await page.until(async () => (await (await import('/base/roost.js')).roost.findPeople('karlsson berg')).length)
       await page.type('textarea', text)
       await page.until(async () => {
         const [{ withOutsiders }, { EVERYBODY }] = await Promise.all([
-          import('/mentions/outsiders.js'), import('/text/mentions.js'),
+          import('/conversation/composer/outsiders.js'), import('/base/text/mentions.js'),
         ])
         const people = [{ id: 'a', name: 'Anna Karlsson', username: 'a' }, EVERYBODY]
         return withOutsiders($('textarea').value, people).length > people.length
@@ -202,7 +202,7 @@ describe('a working day', { skip: skip || noAxe || isPhone, timeout: 600_000 }, 
     for (let number = 0; number < 55; number++) await scene.cem.createGroup({ name: `Room ${number}`, people: [] })
     // The address of the open group would offer the next user to join it.
     await scene.open('Office')
-    await page.run(() => { import('/roost.js').then(({ roost }) => roost.logout()) })
+    await page.run(() => { import('/base/roost.js').then(({ roost }) => roost.logout()) })
     while (!await page.run(() => $('sign-in')?.hidden === false).catch(() => false));
     await scene.signIn(scene.cem)
     await page.see('roost-conversations .link', 'Archived (1)')

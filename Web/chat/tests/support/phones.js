@@ -18,7 +18,7 @@ export class Phone {
     await page.type('[name=password]', 'correct horse battery' + Key.Enter)
     await page.see('#app')
     await page.run(async () => {
-      const { roost } = await import('/roost.js')
+      const { roost } = await import('/base/roost.js')
       globalThis.client = roost
       const { mediaDevices } = navigator
       const open = mediaDevices.getUserMedia.bind(mediaDevices)

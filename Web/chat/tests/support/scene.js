@@ -98,14 +98,14 @@ export class Scene {
 
   /** Calls a method of the page's client. */
   client(method) {
-    return this.page.run(async method => (await import('/roost.js')).roost[method](), method)
+    return this.page.run(async method => (await import('/base/roost.js')).roost[method](), method)
   }
 
   /** Leaves the open chat, and waits until the page has closed every chat as often as it has opened it. */
   async seeAllChatsClosed() {
-    await this.page.run(async () => (await import('/route.js')).routeOf($('#app')).go(null))
+    await this.page.run(async () => (await import('/base/route.js')).routeOf($('#app')).go(null))
     await this.page.until(async () => {
-      const { roost } = await import('/roost.js')
+      const { roost } = await import('/base/roost.js')
       for (const { id } of roost.conversations().items) {
         // Only a chat that somebody else holds is the same object after a close.
         const first = await roost.open(id, { history: 0 })

@@ -1,0 +1,261 @@
+import './composer/message-composer.js'
+import './list/message-list.js'
+import { Follower, listen, parts, write } from '../base/dom.js'
+import { attempt, explain } from '../base/errors.js'
+import { t } from '../base/language.js'
+import { asTimePasses } from '../base/new-day.js'
+import { show, withModule } from '../base/on-demand.js'
+import { roost } from '../base/roost.js'
+import { routeOf } from '../base/route.js'
+import { currentTeam } from '../base/team.js'
+import { howMany, isGroup, titleOf, typists } from '../base/text/summary.js'
+import { placeOf } from '../base/ui/menu.js'
+import { note } from '../base/ui/notes.js'
+import { followPins } from '../features/pins/follow.js'
+import { drawThreadCount } from '../features/threads/count.js'
+import { followRootless } from '../features/threads/rootless.js'
+import { conversationMenu } from './conversation-menu.js'
+import { dropDraft, loadDrafts } from './drafts.js'
+import { inviteIn } from './groups/invitation.js'
+import { keepPlaces, placesBeforeUpdate } from './list/places.js'
+import { firstUnread, hasEarlierUnread } from './list/read-mark.js'
+import { presenceOf, writeName } from './people/people.js'
+import { mayAddTo } from './rights.js'
+import { markUnread } from './unread-marks.js'
+import { UnstartedChat, userIn } from './unstarted-chat.js'
+
+const PAGE = 50
+/** A conversation comes with at most this many of its members. */
+const MEMBERS_TOLD = 100
+/** After this long without an answer, a chat opens with what is stored on this device. */
+const PATIENCE_MS = 1500
+
+/** The open conversation: who it is with, its messages, and where one writes. */
+export class ChatView extends Follower {
+  #parts = parts(this.querySelector('header'))
+  #list = this.querySelector('roost-messages')
+  #composer = this.querySelector('roost-composer')
+  #intro = /** @type {HTMLElement} */ (this.querySelector('.intro'))
+  #guests = /** @type {HTMLElement} */ (this.querySelector('.guest-note'))
+  #route
+  #chat
+  #leave
+  #leaveRootless
+  #leavePins
+  /** The conversation that is to be seen, and when it is. */
+  #wanted
+  #opening
+  #isJumping = false
+  /** Why the wanted conversation could not be opened. */
+  #problem = ''
+  /** Where the user has left each chat, by its id. */
+  #places = new Map(placesBeforeUpdate)
+
+  connectedCallback() {
+    this.#route = routeOf(this)
+    this.#parts.about.addEventListener('click', () => this.#details())
+    this.#parts.threads.addEventListener('click', () => show('features/threads/list.js', this, this.#chat.id))
+    this.#parts.voice.addEventListener('click', () => show('features/calls/actions.js', this.#chat.conversation.peer, false))
+    this.#parts.video.addEventListener('click', () => {
+      const { peer } = this.#chat.conversation
+      if (peer) show('features/calls/actions.js', peer, true)
+      else show('features/calls/meeting.js', this.#chat)
+    })
+    this.#parts.more.addEventListener('click', event => {
+      const { conversation } = this.#chat
+      conversationMenu(conversation, placeOf(event), [
+        ['info', t('Details'), () => this.#details()],
+        mayAddTo(conversation) && ['link', t('Invite with a link'), () => show('conversation/groups/invite-links.js', this.#chat)],
+        ['camera', t('Photos and files'), () => show('conversation/dialogs/selection.js', this.#chat, 'withFiles')],
+        ['pin', t('Pinned messages'), () => show('conversation/dialogs/selection.js', this.#chat, 'pinned')],
+        ['sending', t('Go to a date'), () => show('features/history/go-to-day.js', this.#list)],
+        !this.#route.isFixed &&
+          ['search', t('Search in this chat'), () => this.#search(conversation)],
+      ])
+    })
+    this.#composer.addEventListener('sent', ({ detail }) => detail === this.#list.chat?.id && this.#list.toLatest())
+    this.#list.addEventListener('reply', ({ detail }) => this.#composer.reply(detail))
+    this.#list.addEventListener('edit', ({ detail }) => this.#composer.edit(detail))
+    this.untilRemoved(
+      roost.on('status', status => status === 'online' && this.#retry()),
+      roost.on('change', () => this.#chat && this.#draw()),
+      // The list stores the place in the open chat.
+      listen(window, 'roost-reload', () => keepPlaces([...this.#places].filter(([id]) => id !== this.#chat?.id))),
+      asTimePasses(() => this.#chat && this.#drawTimes()),
+      () => this.#replace(this.#wanted = null))
+    // Once the list and the field are in the page too.
+    queueMicrotask(() => this.isConnected && this.#followRoute())
+    loadDrafts().then(() => this.#composer.restore())
+  }
+
+  async jumpTo(conversationId, seq) {
+    this.#isJumping = true
+    this.#route.go(conversationId)
+    await this.#show(conversationId)
+    this.#isJumping = false
+    if (this.#chat?.id === conversationId) await attempt(this.#list.jumpTo(seq))
+  }
+
+  #followRoute() {
+    const jump = () => {
+      const { open, thread, reply } = this.#route
+      if (reply && !thread) this.jumpTo(open, reply)
+    }
+    // The jump comes first, or the chat would open at its unread messages and mark them as read.
+    jump()
+    this.untilRemoved(listen(this.#route, 'change', jump), this.#route.follow(id => this.#show(id)))
+  }
+
+  #show(id) {
+    if (id !== this.#wanted) {
+      this.#wanted = id
+      this.#opening = this.#open(id)
+    }
+    return this.#opening
+  }
+
+  /** A conversation that the page has chosen stays wanted although it could not be opened. */
+  #retry() {
+    if (this.#wanted && !this.#chat && this.#problem) this.#opening = this.#open(this.#wanted)
+  }
+
+  async #open(id) {
+    this.#problem = ''
+    if (inviteIn(id)) {
+      this.#replace(null)
+      return show('conversation/groups/accept-invite.js', this.#route, inviteIn(id))
+    }
+    const place = `${id}/${this.#route.thread}/${this.#route.reply}`
+    let openGroup
+    const chat = !id ? null : await this.#get(id).catch(async error => {
+      if (!error.retryable) openGroup = await roost.previewGroup(id).catch(() => null)
+      // Somebody who follows a link may never have been a member.
+      const isStranger = this.#isJumping && error.code === 'not_member'
+      if (id === this.#wanted) this.#problem = explain(isStranger ? { code: 'unknown_conversation' } : error)
+      return null
+    })
+    if (id !== this.#wanted || (chat && chat === this.#chat)) return chat?.close()
+    this.#replace(chat)
+    if (id && !chat && !this.#route.isFixed) {
+      if (this.#problem && !openGroup) note(this.#problem)
+      this.#route.go(null)
+      if (openGroup) show('conversation/groups/join.js', this.#route, openGroup, place)
+    }
+  }
+
+  async #get(id) {
+    if (!id.startsWith('@')) return this.#load(id)
+    const started = conversationId => id === this.#wanted && this.#route.go(conversationId)
+    const chat = await UnstartedChat.open(id, started)
+    // A page may name somebody whom no search finds.
+    if (!chat && this.#route.isFixed) {
+      const direct = await roost.openDirect(userIn(id), { history: 0 })
+      started(direct.id)
+      direct.close()
+    }
+    return chat
+  }
+
+  #replace(chat) {
+    if (this.#chat) this.#places.set(this.#chat.id, this.#list.place)
+    this.#leave?.()
+    this.#leaveRootless?.()
+    this.#leavePins?.()
+    this.#chat?.close()
+    this.#chat = chat
+    if (!this.isConnected) return
+    const isUnstarted = chat instanceof UnstartedChat
+    // A chat that the page around has opened must not take the focus from it.
+    const mayFocus = this.#route.isInAddress || this.closest('#frame').matches(':focus-within')
+    // On a phone the chat takes the place of the list: not before there is something to see, and a way back.
+    this.#find('#app').toggleAttribute('open', Boolean(chat))
+    this.hidden = !chat
+    this.#guests.hidden = true
+    this.#parts.more.hidden = isUnstarted
+    this.#find('#nothing-open').hidden = Boolean(chat) || this.#route.isFixed
+    write(this.#find('#problem'), this.#route.isFixed && !chat ? this.#problem : '')
+    this.#list.show(isUnstarted ? null : chat, this.#isJumping, this.#isJumping ? undefined : this.#places.get(chat?.id))
+    this.#composer.show(chat, mayFocus && !this.#route.thread)
+    this.#leaveRootless = chat && !isUnstarted ? followRootless(this.querySelector('.rootless'), chat) : null
+    this.#leavePins = chat && !isUnstarted ? followPins(chat, this.#list) : null
+    if (chat) markUnread(chat.id, false)
+    if (isUnstarted) this.#draw()
+    else this.#leave = chat?.subscribe(() => this.#draw())
+  }
+
+  #find(selector) { return this.closest('#frame').querySelector(selector) }
+
+  async #load(id) {
+    const chat = await roost.open(id, { history: 1 })
+    if (this.#isJumping) return chat
+    const place = this.#places.get(id)
+    const loading = (place ? chat.jumpTo(place.seq) : loadToUnread(chat)).then(() => {
+      if (chat === this.#chat && (place || firstUnread(chat))) this.#list.show(chat, false, place)
+    }, () => {})
+    await Promise.race([loading, new Promise(resolve => setTimeout(resolve, PATIENCE_MS))])
+    return chat
+  }
+
+  #draw() {
+    const { conversation } = this.#chat
+    this.#parts.avatar.show(conversation)
+    writeName(this.#parts.title, titleOf(conversation), conversation.peer)
+    write(this.#parts.status, subtitleOf(conversation))
+    const { peer, canSend } = conversation
+    this.#parts.voice.hidden = !peer || peer.bot || !canSend
+    this.#parts.video.hidden = isGroup(conversation) ? !canSend || !roost.me?.groupCallUrl : this.#parts.voice.hidden
+    this.#intro.hidden = this.#chat.messages.length > 0 || this.#chat.hasOlder
+    if (!this.#intro.hidden) withModule('conversation/intro.js', ({ draw }) => this.#chat && draw(this.#intro, this.#chat))
+    drawThreadCount(this.#parts.threads, conversation.threadUnread)
+    this.#composer.draw()
+    this.#drawGuests()
+    if (conversation.deleted) queueMicrotask(() => this.#leaveDeleted(conversation))
+  }
+
+  #drawTimes() {
+    write(this.#parts.status, subtitleOf(this.#chat.conversation))
+    this.#composer.draw()
+  }
+
+  #drawGuests() {
+    const chat = this.#chat
+    if (!chat) return
+    const { conversation, members } = chat
+    const lacksMembers = Boolean(currentTeam()) && conversation.memberCount > Math.max(MEMBERS_TOLD, members.length)
+    if (isGroup(conversation) && conversation.role && (lacksMembers || members.some(({ guest }) => guest))) {
+      withModule('features/team/guest-note.js', ({ draw }) =>
+        chat === this.#chat && draw(this.#guests, chat, lacksMembers, () => this.#drawGuests()))
+    } else {
+      this.#guests.hidden = true
+    }
+  }
+
+  #leaveDeleted({ id, title }) {
+    if (id !== this.#chat?.id || id !== this.#wanted) return
+    const sentence = this.#problem = t('“{chat}” was deleted.', { chat: title })
+    this.#replace(null)
+    this.#route.go(this.#route.isFixed ? id : null)
+    if (!this.#route.isFixed) note(sentence)
+    dropDraft(id)
+  }
+
+  #search(conversation) { show('shell/sidebar/search-results.js', this.#find('roost-results'), conversation) }
+
+  #details() { show('conversation/dialogs/details.js', this.#chat) }
+}
+
+/** A page of messages, and the first unread one however far back that is. */
+async function loadToUnread(chat) {
+  if (chat.hasOlder && chat.timeline.length < PAGE) await chat.loadOlder(PAGE)
+  if (hasEarlierUnread(chat)) await chat.jumpTo(chat.conversation.readSeq)
+}
+
+function subtitleOf({ type, typing, peer, role, memberCount, description }) {
+  if (typing.length) return typists({ type, typing })
+  if (type === 'self') return t('Notes to yourself')
+  const parts = peer ? [presenceOf(peer), peer.status?.text] : role ? [howMany(memberCount), description] : []
+  // People's own words keep their direction.
+  return [parts[0], parts[1] && `\u2068${parts[1]}\u2069`].filter(Boolean).join(' · ')
+}
+
+customElements.define('roost-view', ChatView)

@@ -1,0 +1,45 @@
+import './messenger.js'
+import { element } from '../base/dom.js'
+import { preload, show } from '../base/on-demand.js'
+import { roost } from '../base/roost.js'
+import { mayInvite } from '../base/team.js'
+import { browserName } from '../base/text/browser-name.js'
+import { RoostChat } from '../element.js'
+import { showTeam } from '../features/team/follow.js'
+import { keepInAddress } from './address.js'
+import { callAttention } from './notifications/attention.js'
+import { offerNotifications } from './notifications/notification-offer.js'
+import { keepPage } from './offline.js'
+import { startAsApp } from './phone/start.js'
+import { leadToField, useShortcut } from './shortcuts.js'
+import { followUnsent } from './unsent/follow.js'
+
+// What the built-in chat adds to the element, because the whole page is its own.
+
+const chat = new RoostChat()
+chat.client = roost
+chat.defaultTheme = 'system'
+keepInAddress(chat.route)
+callAttention(chat)
+offerNotifications(chat)
+showTeam(chat)
+followUnsent()
+const name = browserName(navigator)
+// After a failure, the next visit tries again.
+if (name) roost.nameDevice(name).catch(() => {})
+
+chat.addEventListener('settings', event => {
+  event.preventDefault()
+  show('shell/settings/account.js')
+})
+chat.addEventListener('ready', () => {
+  const ofTeam = mayInvite() ? ['features/team/page.js'] : []
+  preload('shell/settings/account.js', 'shell/phone/share.js', 'shell/notifications/notify.js', 'shell/second-factor/settings.js', 'shell/devices/offer.js', ...ofTeam)
+    .then(keepPage).catch(() => {})
+})
+chat.addEventListener('ready', () => startAsApp(chat).catch(() => {}), { once: true })
+addEventListener('keydown', event => {
+  const frame = chat.shadowRoot?.firstElementChild
+  if (frame && event.target === document.body && !leadToField(event, frame)) useShortcut(event, frame)
+})
+document.querySelector('main')?.replaceChildren(element('h1', { className: 'unseen' }, 'Roost'), chat)

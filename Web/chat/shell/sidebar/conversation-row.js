@@ -1,0 +1,122 @@
+import { element, icon, parts, write } from '../../base/dom.js'
+import { t } from '../../base/language.js'
+import { copy } from '../../base/markup.js'
+import { withModule } from '../../base/on-demand.js'
+import { roost } from '../../base/roost.js'
+import { addressOf } from '../../base/route.js'
+import { isGroup, lastWords, titleOf, typists, wordsReady } from '../../base/text/summary.js'
+import { brief } from '../../base/text/time.js'
+import { draftOf } from '../../conversation/drafts.js'
+import { writeName } from '../../conversation/people/people.js'
+import { drawThreadCount } from '../../features/threads/count.js'
+
+/** One conversation in the list: who, what was said last, and what is unread. */
+export class ConversationRow extends HTMLElement {
+  #parts
+  #shown
+  #hasPassedMention
+  #draft = ''
+  #isDraftInThread = false
+  #today
+  /** The key of a thread of this chat that has a draft and is not open. */
+  draftedThread
+
+  show(conversation, { open, isMarked, hasPassedMention, draftedThread, today }) {
+    this.#parts ??= this.#build()
+    this.link.ariaCurrent = open ? 'page' : null
+    const { type, unread, threadUnread, totalUnread = unread } = conversation
+    this.#parts.marked.hidden = !isMarked || totalUnread > 0
+    this.toggleAttribute('unread', isMarked || hasNews(conversation) || hasFailure(conversation))
+    this.toggleAttribute('calm', isMentionsOnly(conversation))
+    this.draftedThread = draftedThread
+    const ownDraft = open ? '' : draftWords(conversation.id)
+    const draft = ownDraft || (draftedThread ? draftWords(draftedThread) : '')
+    const isSame = conversation === this.#shown && hasPassedMention === this.#hasPassedMention
+    if (isSame && draft === this.#draft && today === this.#today) return
+    this.#today = today
+    this.#isDraftInThread = !ownDraft
+    this.#draft = draft
+    this.toggleAttribute('draft', draft !== '')
+    this.#shown = conversation
+    this.#hasPassedMention = hasPassedMention
+
+    const { avatar, title, time, last, timer, muted, pinned } = this.#parts
+    this.link.href = addressOf(conversation.id)
+    avatar.show(conversation)
+    writeName(title, titleOf(conversation), conversation.peer)
+    write(time, brief(conversation.activeAt, roost.now()))
+    this.#writeLast()
+    last.classList.toggle('typing', conversation.typing.length > 0)
+    timer.toggleAttribute('hidden', !conversation.ttl)
+    muted.toggleAttribute('hidden', !conversation.muted)
+    pinned.toggleAttribute('hidden', !conversation.pinned)
+    this.#parts.failed.toggleAttribute('hidden', !conversation.scheduled?.failed)
+    // Between two people, a reply is like any message.
+    drawThreadCount(this.#parts.threads, type === 'direct' ? 0 : threadUnread)
+    drawCount(this.#parts.unread, type === 'direct' ? totalUnread : unread,
+      hasPassedMention || hasMention(conversation))
+    this.toggleAttribute('muted', conversation.muted)
+  }
+
+  get conversation() { return this.#shown }
+
+  get link() { return this.querySelector('a') }
+
+  #writeLast() {
+    const shown = this.#shown
+    const line = this.#draft ? { by: t('Draft'), words: [this.#draft], isReply: this.#isDraftInThread }
+      : lastWords(shown)
+    writeLine(this.#parts.last, shown.typing.length ? { words: [typists(shown)] } : line)
+    wordsReady(shown.lastMessage)?.then(() => this.#writeLast())
+  }
+
+  #build() {
+    this.role = 'listitem'
+    this.append(copy('conversation'))
+    return parts(this)
+  }
+}
+
+export const hasMention = ({ mentions, threadMentions }) => mentions > 0 || threadMentions > 0
+
+/** Whether a chat has something unread that deserves attention. In a muted chat, only a mention does. */
+export const hasNews = chat => chat.muted ? hasMention(chat) : (chat.badge ?? chat.unread + chat.threadUnread) > 0
+
+/** Whether a scheduled message of this chat was not sent. */
+export const hasFailure = chat => chat.scheduled?.failed > 0
+
+export const isMentionsOnly = chat => isGroup(chat) && (chat.notify ?? roost.me?.notify) === 'mentions'
+
+/** A mention shows as an @ alone, because a number beside it would read as the number of mentions. */
+export function drawCount(badge, count, isMentioned) {
+  badge.hidden = !count && !isMentioned
+  write(badge, isMentioned ? '@' : count > 999 ? '999+' : String(count))
+  badge.classList.toggle('mention', isMentioned)
+  if (!isMentioned) badge.ariaLabel = t('{count} unread', { count })
+  else badge.ariaLabel = count ? t('{count} unread, you are mentioned', { count }) : t('You are mentioned')
+  badge.title = badge.ariaLabel
+}
+
+function draftWords(key) {
+  const { text, files } = draftOf(key)
+  return text.trim().slice(0, 200) || files.map(({ name }) => `📎 ${name}`).join(' ')
+}
+
+/**
+ * The line below a row's title. Every second one of `words` is a match. The words decide the direction of the line, not
+ * the name: otherwise their beginning is what gets cut off.
+ * @param {any} line
+ * @param {{ by?: string, words: string[], isReply?: boolean, about?: import('../../base/text/saved-note.js').Place | null }} content
+ */
+export function writeLine(line, { by = '', words, isReply = false, about = null }) {
+  const drawing = JSON.stringify([by, words, isReply, about])
+  if (drawing === line.drawing) return
+  line.drawing = drawing
+  line.replaceChildren(isReply ? icon('thread', t('In a thread')) : '', element('bdi', {}, by), by && ': ',
+    ...words.map((text, index) => index % 2 ? element('mark', {}, text) : text))
+  const { lastChild } = line
+  // If the line has been rewritten meanwhile, this node has no parent, and nothing is added.
+  if (about) withModule('features/later/saved/line.js', ({ SavedWords }) => lastChild.after(new SavedWords(about)))
+}
+
+customElements.define('roost-conversation', ConversationRow)
