@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes Web/chat/conversation/emoji/*.json: all emoji in Unicode's order, with their names in each language of the chat.
+"""Writes Web/chat/conversation/emoji/*.json: all emoji in Unicode's order, with their names in each language.
 
     Web/emoji.py [FOLDER]
 

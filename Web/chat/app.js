@@ -24,7 +24,8 @@ let isReloading = false
 
 const resetCode = () => /^#reset=([\w-]+)/.exec(location.hash)?.[1]
 const hasLinkCode = () => location.hash.startsWith('#link=')
-const signOnModule = () => onDevice.getItem(SIGN_ON) ? import('./shell/sign-in/sign-on-again.js').catch(() => null) : null
+const signOnModule = () =>
+  onDevice.getItem(SIGN_ON) ? import('./shell/sign-in/sign-on-again.js').catch(() => null) : null
 
 /** Shows the chats where somebody is signed in, else the sign-in, which needs little and is there at once. */
 async function begin() {

@@ -146,7 +146,9 @@ export class RoostChat extends HTMLElement {
     for (const stop of [
       client.on('signedOut', reason => {
         this.#fail({ code: 'unauthorized' })
-        if (reason) import('./conversation/forget-account.js').then(module => module.forgetAccount(reason)).catch(() => {})
+        if (reason) {
+          import('./conversation/forget-account.js').then(module => module.forgetAccount(reason)).catch(() => {})
+        }
       }),
       client.subscribe(({ storageError }) => storageError && write(status, explain(storageError))),
     ]) signal.addEventListener('abort', stop)

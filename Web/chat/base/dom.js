@@ -24,6 +24,13 @@ export function icon(name, label) {
   return svg
 }
 
+/** A button that shows only an icon. `part` becomes its `data-part`. */
+export function iconButton(part, name, label, properties) {
+  const button = element('button', { type: 'button', className: 'icon', ariaLabel: label, ...properties }, icon(name))
+  button.dataset.part = part
+  return button
+}
+
 /** Sets a text only where it differs, which keeps selections and spares layout. */
 export function write(node, text) {
   if (node.textContent !== text) node.textContent = text

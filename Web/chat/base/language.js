@@ -33,6 +33,13 @@ export function chooseLocale(tags) {
   return name.toLowerCase() + (region ? `-${region.toUpperCase()}` : '')
 }
 
+/**
+ * Returns all the texts of a language's file. Those that only one feature uses are grouped there under its folder.
+ * @param {Record<string, any>} file @returns {Words}
+ */
+export const wordsIn = file => Object.fromEntries(Object.entries(file)
+  .flatMap(([key, value]) => /^features\//.test(key) ? Object.entries(value) : [[key, value]]))
+
 /** @param {string} chosen a result of `chooseLocale` @param {Words} translations */
 export function speak(chosen, translations) {
   [locale, language, words, plurals] = [chosen, chosen.slice(0, 2), translations, new Intl.PluralRules(chosen)]
@@ -48,7 +55,7 @@ export function loadLanguage(preferred = '') {
   const withRegion = navigator.languages.find(tag => tag.startsWith(`${stored}-`)) ?? stored
   const chosen = chooseLocale([preferred, withRegion, ...navigator.languages])
   return loading ??= fetch(`${FILES}languages/${chosen.slice(0, 2)}.json`)
-    .then(answer => answer.json()).then(translations => speak(chosen, translations), () => {})
+    .then(answer => answer.json()).then(file => speak(chosen, wordsIn(file)), () => {})
 }
 
 /**

@@ -4,30 +4,13 @@ import { addStyles } from './styles.js'
 import { note } from './ui/notes.js'
 import { updateNow } from './updates.js'
 
-const NAMES = [
-  'conversation/attachments/camera.js', 'conversation/dialogs/details.js', 'shell/dialogs/directory.js', 'conversation/dialogs/emoji-picker.js', 'conversation/attachments/viewer.js', 'conversation/dialogs/forward.js', 'conversation/groups/accept-invite.js', 'shell/dialogs/invite.js', 'conversation/groups/invite-links.js',
-  'shell/dialogs/new-chat.js', 'shell/dialogs/new-group.js', 'shell/dialogs/people.js', 'conversation/dialogs/person.js', 'conversation/dialogs/reactions.js', 'conversation/dialogs/receipts.js', 'features/voice-notes/recorder.js', 'features/reports/report.js', 'conversation/groups/restrict.js',
-  'conversation/dialogs/selection.js', 'shell/dialogs/settings.js', 'conversation/dialogs/help.js',
-  'features/calls/meeting.js', 'conversation/list/hover.js', 'conversation/intro.js', 'conversation/groups/join.js', 'conversation/composer/mention-hint.js', 'features/mentions/list.js',
-  'features/previews/late.js', 'features/programs/agents.js', 'features/programs/buttons.js', 'features/programs/hooks.js',
-  'conversation/attachments/animation.js', 'conversation/attachments/voice-note.js', 'base/markdown/view.js', 'shell/sidebar/search-results.js',
-  'conversation/composer/mention-list.js', 'features/mentions/jump.js', 'shell/welcome/waiting.js', 'features/pins/bar.js',
-  'features/history/floating-date.js', 'features/history/go-to-day.js',
-  'features/location/location.js', 'features/later/saved/card.js', 'features/later/saved/line.js', 'features/later/saved/save.js',
-  'features/later/dialog.js', 'features/later/marks.js',
-  'features/later/scheduled/line.js', 'features/later/scheduled/remind.js', 'features/later/scheduled/send-later.js',
-  'features/calls/actions.js', 'features/calls/line.js', 'features/calls/window.js',
-  'features/polls/new-poll.js', 'features/polls/poll.js', 'features/polls/votes.js', 'features/previews/card.js', 'features/previews/draft-preview.js',
-  'conversation/attachments/pictures.js',
-  'conversation/attachments/thumbnail.js', 'conversation/composer/emoji-completion.js', 'base/text/contacts.js', 'features/threads/rootless-bar.js',
-  'features/threads/list.js', 'features/threads/locate.js', 'features/threads/marks.js', 'features/threads/panel.js', 'conversation/dialogs/notification-level.js',
-  'features/selecting/selection.js', 'conversation/composer/unfinished-edits.js',
-]
 
 // A module that loads on demand is named by its path from the chat's folder, and so is a stylesheet.
 
 const VISITED = own('roost.visited')
 
+/** @type {string[]} The modules that later visits load in the background. Each floor adds its own. */
+export const preloads = []
 export const isFirstVisit = !onDevice.getItem(VISITED)
 /** A browser does not ask twice for a module that has failed, so the next try has another address. */
 const failures = new Map()
@@ -78,7 +61,7 @@ export async function preload(...more) {
   keep(VISITED, 'true')
   if (isFirstVisit) return
   // One at a time, or the chat's own requests would wait behind a hundred others.
-  for (const name of [...NAMES, ...more]) await load(name).catch(() => {})
+  for (const name of [...preloads, ...more]) await load(name).catch(() => {})
 }
 
 /** Dialogs are loaded when they are wanted. They open each other through this too, which can try again. */

@@ -7,13 +7,9 @@ import { asTimePasses } from '../base/new-day.js'
 import { show, withModule } from '../base/on-demand.js'
 import { roost } from '../base/roost.js'
 import { routeOf } from '../base/route.js'
-import { currentTeam } from '../base/team.js'
-import { howMany, isGroup, titleOf, typists } from '../base/text/summary.js'
+import { howMany, titleOf, typists } from '../base/text/summary.js'
 import { placeOf } from '../base/ui/menu.js'
 import { note } from '../base/ui/notes.js'
-import { followPins } from '../features/pins/follow.js'
-import { drawThreadCount } from '../features/threads/count.js'
-import { followRootless } from '../features/threads/rootless.js'
 import { conversationMenu } from './conversation-menu.js'
 import { dropDraft, loadDrafts } from './drafts.js'
 import { inviteIn } from './groups/invitation.js'
@@ -21,12 +17,11 @@ import { keepPlaces, placesBeforeUpdate } from './list/places.js'
 import { firstUnread, hasEarlierUnread } from './list/read-mark.js'
 import { presenceOf, writeName } from './people/people.js'
 import { mayAddTo } from './rights.js'
+import { chatMenu, viewExtensions } from './slots.js'
 import { markUnread } from './unread-marks.js'
 import { UnstartedChat, userIn } from './unstarted-chat.js'
 
 const PAGE = 50
-/** A conversation comes with at most this many of its members. */
-const MEMBERS_TOLD = 100
 /** After this long without an answer, a chat opens with what is stored on this device. */
 const PATIENCE_MS = 1500
 
@@ -36,12 +31,12 @@ export class ChatView extends Follower {
   #list = this.querySelector('roost-messages')
   #composer = this.querySelector('roost-composer')
   #intro = /** @type {HTMLElement} */ (this.querySelector('.intro'))
-  #guests = /** @type {HTMLElement} */ (this.querySelector('.guest-note'))
   #route
   #chat
   #leave
-  #leaveRootless
-  #leavePins
+  #extensions = []
+  /** These end what the extensions do for the open chat. */
+  #stops = []
   /** The conversation that is to be seen, and when it is. */
   #wanted
   #opening
@@ -54,21 +49,15 @@ export class ChatView extends Follower {
   connectedCallback() {
     this.#route = routeOf(this)
     this.#parts.about.addEventListener('click', () => this.#details())
-    this.#parts.threads.addEventListener('click', () => show('features/threads/list.js', this, this.#chat.id))
-    this.#parts.voice.addEventListener('click', () => show('features/calls/actions.js', this.#chat.conversation.peer, false))
-    this.#parts.video.addEventListener('click', () => {
-      const { peer } = this.#chat.conversation
-      if (peer) show('features/calls/actions.js', peer, true)
-      else show('features/calls/meeting.js', this.#chat)
-    })
+    this.#extensions = viewExtensions.map(extend => extend(this))
     this.#parts.more.addEventListener('click', event => {
       const { conversation } = this.#chat
       conversationMenu(conversation, placeOf(event), [
         ['info', t('Details'), () => this.#details()],
-        mayAddTo(conversation) && ['link', t('Invite with a link'), () => show('conversation/groups/invite-links.js', this.#chat)],
+        mayAddTo(conversation) &&
+          ['link', t('Invite with a link'), () => show('conversation/groups/invite-links.js', this.#chat)],
         ['camera', t('Photos and files'), () => show('conversation/dialogs/selection.js', this.#chat, 'withFiles')],
-        ['pin', t('Pinned messages'), () => show('conversation/dialogs/selection.js', this.#chat, 'pinned')],
-        ['sending', t('Go to a date'), () => show('features/history/go-to-day.js', this.#list)],
+        ...chatMenu.flatMap(entriesOf => entriesOf(this.#chat, this.#list)),
         !this.#route.isFixed &&
           ['search', t('Search in this chat'), () => this.#search(conversation)],
       ])
@@ -87,6 +76,13 @@ export class ChatView extends Follower {
     queueMicrotask(() => this.isConnected && this.#followRoute())
     loadDrafts().then(() => this.#composer.restore())
   }
+
+  get chat() { return this.#chat }
+
+  get list() { return /** @type {import('./list/message-list.js').MessageList} */ (this.#list) }
+
+  /** Puts buttons into the header, in front of its menu. */
+  addButtons(...buttons) { this.#parts.more.before(...buttons) }
 
   async jumpTo(conversationId, seq) {
     this.#isJumping = true
@@ -159,8 +155,7 @@ export class ChatView extends Follower {
   #replace(chat) {
     if (this.#chat) this.#places.set(this.#chat.id, this.#list.place)
     this.#leave?.()
-    this.#leaveRootless?.()
-    this.#leavePins?.()
+    for (const stop of this.#stops.splice(0)) stop()
     this.#chat?.close()
     this.#chat = chat
     if (!this.isConnected) return
@@ -170,14 +165,12 @@ export class ChatView extends Follower {
     // On a phone the chat takes the place of the list: not before there is something to see, and a way back.
     this.#find('#app').toggleAttribute('open', Boolean(chat))
     this.hidden = !chat
-    this.#guests.hidden = true
     this.#parts.more.hidden = isUnstarted
     this.#find('#nothing-open').hidden = Boolean(chat) || this.#route.isFixed
     write(this.#find('#problem'), this.#route.isFixed && !chat ? this.#problem : '')
     this.#list.show(isUnstarted ? null : chat, this.#isJumping, this.#isJumping ? undefined : this.#places.get(chat?.id))
     this.#composer.show(chat, mayFocus && !this.#route.thread)
-    this.#leaveRootless = chat && !isUnstarted ? followRootless(this.querySelector('.rootless'), chat) : null
-    this.#leavePins = chat && !isUnstarted ? followPins(chat, this.#list) : null
+    if (chat && !isUnstarted) this.#stops = this.#extensions.flatMap(each => each.open?.(chat) ?? [])
     if (chat) markUnread(chat.id, false)
     if (isUnstarted) this.#draw()
     else this.#leave = chat?.subscribe(() => this.#draw())
@@ -201,33 +194,18 @@ export class ChatView extends Follower {
     this.#parts.avatar.show(conversation)
     writeName(this.#parts.title, titleOf(conversation), conversation.peer)
     write(this.#parts.status, subtitleOf(conversation))
-    const { peer, canSend } = conversation
-    this.#parts.voice.hidden = !peer || peer.bot || !canSend
-    this.#parts.video.hidden = isGroup(conversation) ? !canSend || !roost.me?.groupCallUrl : this.#parts.voice.hidden
     this.#intro.hidden = this.#chat.messages.length > 0 || this.#chat.hasOlder
-    if (!this.#intro.hidden) withModule('conversation/intro.js', ({ draw }) => this.#chat && draw(this.#intro, this.#chat))
-    drawThreadCount(this.#parts.threads, conversation.threadUnread)
+    if (!this.#intro.hidden) {
+      withModule('conversation/intro.js', ({ draw }) => this.#chat && draw(this.#intro, this.#chat))
+    }
     this.#composer.draw()
-    this.#drawGuests()
+    for (const each of this.#extensions) each.draw?.(this.#chat)
     if (conversation.deleted) queueMicrotask(() => this.#leaveDeleted(conversation))
   }
 
   #drawTimes() {
     write(this.#parts.status, subtitleOf(this.#chat.conversation))
     this.#composer.draw()
-  }
-
-  #drawGuests() {
-    const chat = this.#chat
-    if (!chat) return
-    const { conversation, members } = chat
-    const lacksMembers = Boolean(currentTeam()) && conversation.memberCount > Math.max(MEMBERS_TOLD, members.length)
-    if (isGroup(conversation) && conversation.role && (lacksMembers || members.some(({ guest }) => guest))) {
-      withModule('features/team/guest-note.js', ({ draw }) =>
-        chat === this.#chat && draw(this.#guests, chat, lacksMembers, () => this.#drawGuests()))
-    } else {
-      this.#guests.hidden = true
-    }
   }
 
   #leaveDeleted({ id, title }) {
@@ -239,7 +217,7 @@ export class ChatView extends Follower {
     dropDraft(id)
   }
 
-  #search(conversation) { show('shell/sidebar/search-results.js', this.#find('roost-results'), conversation) }
+  #search(conversation) { this.dispatchEvent(new CustomEvent('search-in', { bubbles: true, detail: conversation })) }
 
   #details() { show('conversation/dialogs/details.js', this.#chat) }
 }

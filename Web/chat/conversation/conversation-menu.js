@@ -23,7 +23,8 @@ export function conversationMenu(conversation, place, more = []) {
     isUnread && ['sent', t('Mark as read'), () => markRead(list, id)],
     !isUnread && hasList && ['unread', t('Mark as unread'), () => leaveUnread(id)],
     hasList && ['pin', pinned ? t('Unpin') : t('Pin to the top'), () => attempt(list.pin(id, !pinned))],
-    !muted && hasLevel(conversation) && ['bell', t('Notifications'), () => show('conversation/dialogs/notification-level.js', conversation)],
+    !muted && hasLevel(conversation) &&
+      ['bell', t('Notifications'), () => show('conversation/dialogs/notification-level.js', conversation)],
     !muted && ['sending', t('Mute for 8 hours'), () => attempt(list.mute(id, roost.now() + 8 * HOUR))],
     [muted ? 'bell' : 'muted', muted ? t('Unmute') : t('Mute'), () => attempt(list.mute(id, !muted))],
     hasList && ['archive', archived ? t('Unarchive') : t('Archive'), () => attempt(list.archive(id, !archived))],

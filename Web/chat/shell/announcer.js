@@ -5,7 +5,7 @@ import { isForeignClient, roost } from '../base/roost.js'
 import { routeOf } from '../base/route.js'
 import { origin, summary, wordsReady } from '../base/text/summary.js'
 import { isInMain } from '../conversation/gone.js'
-import { isMentionsOnly } from './sidebar/conversation-row.js'
+import { isMentionsOnly } from '../conversation/rows.js'
 
 /**
  * @typedef {import('/client.js').Message} Message

@@ -1,4 +1,6 @@
 import './announcer.js'
+import './preloads.js'
+import './features.js'
 import '../conversation/people/avatar.js'
 import '../conversation/chat-view.js'
 import './welcome/open-groups.js'
@@ -12,8 +14,9 @@ import { roost } from '../base/roost.js'
 import { onDevice } from '../base/storage.js'
 import { CHOSEN_DENSITY } from '../base/styles.js'
 import { openMenusOnHold } from '../base/ui/menu.js'
-import { SCHEDULED_EDIT, draftKeys, dropDraft } from '../conversation/drafts.js'
+import { dropDraft } from '../conversation/drafts.js'
 import { claimStorage, PICTURES_OWNER } from '../conversation/forget-account.js'
+import { frameExtensions } from '../conversation/slots.js'
 import { listenForKeys } from './shortcuts.js'
 import { keepStore } from './unsent/persist.js'
 
@@ -22,7 +25,9 @@ export function showMessenger(frame, route, signal) {
   // A page with its own sign-in does not say when somebody else takes over the browser.
   signal.addEventListener('abort', roost.subscribe(({ me }) => void claimStorage(me?.id)))
   // Stored pictures have to go with their messages, also on a visit that shows none.
-  if (onDevice.getItem(PICTURES_OWNER)) withModule('conversation/attachments/pictures.js', ({ openStore }) => openStore())
+  if (onDevice.getItem(PICTURES_OWNER)) {
+    withModule('conversation/attachments/pictures.js', ({ openStore }) => openStore())
+  }
   route.attach(frame, signal)
   floatIn(frame)
   for (const touch of ['pointerdown', 'focusin']) frame.addEventListener(touch, () => floatIn(frame), true)
@@ -41,13 +46,6 @@ export function showMessenger(frame, route, signal) {
   // Only a deleted group loses all the messages that it could ever have.
   signal.addEventListener('abort',
     roost.on('gone', ({ conversationId, to }) => to === Number.MAX_SAFE_INTEGER && dropDraft(conversationId)))
-  const showCall = () => withModule('features/calls/window.js', module => module.showCall(frame, signal))
-  signal.addEventListener('abort', roost.subscribe(state => state.call && showCall()))
-  const hasScheduledEdit = draftKeys().some(key => key.startsWith(SCHEDULED_EDIT))
-  signal.addEventListener('abort', roost.conversations().subscribe(({ items }) => {
-    const hasLater = hasScheduledEdit || items.some(({ type, scheduled }) => type === 'self' || scheduled)
-    if (hasLater) withModule('features/later/marks.js', marks => marks.follow(frame, signal))
-  }))
   frame.addEventListener('click', ({ target }) => {
     const name = target.closest('[data-show]')?.dataset.show
     // A page can show settings of its own instead.
@@ -68,17 +66,10 @@ export function showMessenger(frame, route, signal) {
     event.preventDefault()
     withModule('shell/sidebar/search-results.js', () => frame.querySelector('roost-results').openBest())
   })
-  route.addEventListener('change', () => showThread(frame, route), { signal })
-  showThread(frame, route)
+  frame.addEventListener('search-in', ({ detail }) =>
+    show('shell/sidebar/search-results.js', frame.querySelector('roost-results'), detail))
+  for (const extend of frameExtensions) extend(frame, signal)
   // Only Safari has this.
   if ('audioSession' in navigator) withModule('conversation/sound.js', sound => sound.prepareAtFirstTouch())
   preload()
-}
-
-/** Where a thread takes the place of its chat, the chat is hidden at once, or it would be marked as read meanwhile. */
-async function showThread(frame, route) {
-  frame.toggleAttribute('thread', route.thread > 0)
-  if (!route.thread) return
-  const panel = await show('features/threads/panel.js', frame, frame.getRootNode().activeElement)
-  if (!panel && route.thread) route.closeThread()
 }

@@ -2,13 +2,13 @@ import './messenger.js'
 import { element } from '../base/dom.js'
 import { preload, show } from '../base/on-demand.js'
 import { roost } from '../base/roost.js'
-import { mayInvite } from '../base/team.js'
 import { browserName } from '../base/text/browser-name.js'
+import { pageExtensions } from '../conversation/slots.js'
 import { RoostChat } from '../element.js'
-import { showTeam } from '../features/team/follow.js'
 import { keepInAddress } from './address.js'
 import { callAttention } from './notifications/attention.js'
 import { offerNotifications } from './notifications/notification-offer.js'
+import { inTurn, isOn } from './notifications/notifications.js'
 import { keepPage } from './offline.js'
 import { startAsApp } from './phone/start.js'
 import { leadToField, useShortcut } from './shortcuts.js'
@@ -22,7 +22,7 @@ chat.defaultTheme = 'system'
 keepInAddress(chat.route)
 callAttention(chat)
 offerNotifications(chat)
-showTeam(chat)
+for (const extend of pageExtensions) extend({ chat, notifications: { isOn, inTurn } })
 followUnsent()
 const name = browserName(navigator)
 // After a failure, the next visit tries again.
@@ -33,8 +33,8 @@ chat.addEventListener('settings', event => {
   show('shell/settings/account.js')
 })
 chat.addEventListener('ready', () => {
-  const ofTeam = mayInvite() ? ['features/team/page.js'] : []
-  preload('shell/settings/account.js', 'shell/phone/share.js', 'shell/notifications/notify.js', 'shell/second-factor/settings.js', 'shell/devices/offer.js', ...ofTeam)
+  preload('shell/settings/account.js', 'shell/phone/share.js', 'shell/notifications/notify.js',
+    'shell/second-factor/settings.js', 'shell/devices/offer.js')
     .then(keepPage).catch(() => {})
 })
 chat.addEventListener('ready', () => startAsApp(chat).catch(() => {}), { once: true })

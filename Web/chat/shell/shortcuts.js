@@ -1,6 +1,7 @@
 import { show } from '../base/on-demand.js'
 import { routeOf } from '../base/route.js'
 import { letterOf } from '../conversation/composer/formatting.js'
+import { messageTools } from '../conversation/slots.js'
 
 /** What the user has last clicked or touched, unless they have moved on by keyboard since. */
 let pointedAt = null
@@ -33,7 +34,8 @@ export function leadToField(event, frame) {
   if (key === 'Tab' || key.startsWith('Arrow')) pointedAt = null
   const isCommand = (ctrlKey && !altKey) || metaKey
   const isText = event.type === 'paste' || (isCommand ? code === 'KeyV' : /^(.|Dead)$/u.test(key))
-  const shortcuts = target.matches('roost-message') ? [' ', '/', 'r', 't'] : [' ', '/']
+  const shortcuts = target.matches('roost-message') ? [' ', '/', 'r', ...messageTools.map(tool =>
+    tool.key)] : [' ', '/']
   if (!isText || isField(target) || isCovered(frame) || (!pointedAt && shortcuts.includes(key))) return false
   if (target.closest('.selecting, .selection-bar')) return false
   const near = frame.contains(target) ? target : pointedAt

@@ -6,7 +6,8 @@ import { TONES, chooseTone, findEmoji, toned } from '../conversation/dialogs/emo
 import { LANGUAGES } from '../base/language.js'
 import { isEmoji, lastShortcode } from '../base/text/parse.js'
 
-const groupsOf = language => JSON.parse(readFileSync(new URL(`../conversation/emoji/${language}.json`, import.meta.url), 'utf8'))
+const groupsOf = language =>
+  JSON.parse(readFileSync(new URL(`../conversation/emoji/${language}.json`, import.meta.url), 'utf8'))
 
 test('each language has the same emoji', () => {
   const [english, ...others] = LANGUAGES.map(language => groupsOf(language).map(group => group.map(([emoji]) => emoji)))

@@ -61,7 +61,8 @@ describe('a company moves to a real identity provider', { skip: noScene || noPro
     await signIn({ withPassword: true })
     await reach('textarea')
     await page.type('textarea', 'half a thought')
-    const { token } = await page.run(async () => (await import('/base/roost.js')).roost.agentTokens.create({ name: 'a' }))
+    const { token } = await page.run(async () =>
+      (await import('/base/roost.js')).roost.agentTokens.create({ name: 'a' }))
     await until(ann, () => ann.me.name === 'Úna Ní Bhriain')
     // Glewlwyd refuses `prompt=none` without the former ID token, which Roost does not keep. So it takes a click.
     await reach('.providers button')

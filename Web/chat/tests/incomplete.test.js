@@ -45,7 +45,8 @@ describe('a result that is not whole says so', { skip, timeout: 600_000 }, () =>
   test('every mention is checked against longer names, also where a search is full', async () => {
     const mentioned = await page.run(async () => {
       const [{ roost }, { learnOutsiders, withOutsiders }, { EVERYBODY, mentionsIn }] =
-        await Promise.all([import('/base/roost.js'), import('/conversation/composer/outsiders.js'), import('/base/text/mentions.js')])
+        await Promise.all([import('/base/roost.js'), import('/conversation/composer/outsiders.js'),
+          import('/base/text/mentions.js')])
       const person = name => ({ id: name, name, username: name.replace(' ', '.') })
       const members = ['al', 'bo', 'cy', 'di', 'ed', 'flo', 'gus'].map(person)
       const crowd = Array.from({ length: 60 }, (_, index) => `gus La${index}`)

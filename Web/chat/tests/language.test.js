@@ -3,7 +3,8 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { LANGUAGES, chooseLocale, speak, t } from '../base/language.js'
 import { duration, howMany, origin } from '../base/text/summary.js'
-import { wordsOf } from './support/languages.js'
+import { isOfDeletedFeature } from './support/imports.js'
+import { fileOf, wordsOf } from './support/languages.js'
 
 const folder = new URL('..', import.meta.url)
 const sources = ending => readdirSync(folder, { recursive: true })
@@ -18,12 +19,19 @@ const english = [...new Set([
   ...found('.html', / (?:aria-label|placeholder|title)="([^"]+)"/g),
 ])].sort()
 
+/** The translations of a language, without those that a deleted feature has left behind. */
+function wordsInUse(language) {
+  const left = Object.entries(fileOf(language))
+    .flatMap(([key, group]) => isOfDeletedFeature(key) ? Object.keys(group) : [])
+  return Object.entries(wordsOf(language)).filter(([text]) => english.includes(text) || !left.includes(text))
+}
+
 const placeholders = text => [...new Set(text.match(/\{(?!count)\w+\}/g))].sort()
 
 for (const language of LANGUAGES.filter(name => name !== 'en')) {
   test(`${language} has every text and no other, each with its placeholders`, () => {
-    assert.deepEqual(Object.keys(wordsOf(language)).sort(), english)
-    for (const [text, translation] of Object.entries(wordsOf(language))) {
+    assert.deepEqual(wordsInUse(language).map(([text]) => text).sort(), english)
+    for (const [text, translation] of wordsInUse(language)) {
       for (const form of typeof translation === 'string' ? [translation] : Object.values(translation)) {
         assert.deepEqual(placeholders(form), placeholders(text), text)
       }
@@ -31,10 +39,19 @@ for (const language of LANGUAGES.filter(name => name !== 'en')) {
   })
 }
 
+test("the service worker's texts are in no feature's group, where it would not find them", () => {
+  const worker = readFileSync(new URL('worker.js', folder), 'utf8')
+  const texts = [...worker.matchAll(/\bt\('([^']+)'/g)].map(([, text]) => text)
+  for (const language of LANGUAGES.filter(name => name !== 'en')) {
+    const file = fileOf(language)
+    assert.deepEqual(texts.filter(text => !file[text]), [], language)
+  }
+})
+
 test('plural forms are those of their language', () => {
   for (const language of LANGUAGES) {
     const { pluralCategories } = new Intl.PluralRules(language).resolvedOptions()
-    for (const [text, forms] of Object.entries(wordsOf(language)).filter(([, forms]) => typeof forms !== 'string')) {
+    for (const [text, forms] of wordsInUse(language).filter(([, forms]) => typeof forms !== 'string')) {
       assert.ok(english.includes(text) && forms.other, text)
       assert.deepEqual(Object.keys(forms).filter(form => !pluralCategories.includes(form)), [], text)
     }

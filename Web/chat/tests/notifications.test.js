@@ -84,7 +84,8 @@ describe('the notifications of an open page', { skip, timeout: 600_000 }, () => 
     const closes = text => page.until(text => everShown.some(({ body, isClosed }) => body === text && isClosed), text)
     const everShownIn = id => page.run(id => everShown.filter(({ tag }) => tag === id).map(({ body }) => body), id)
     const show = (text, message) =>
-      page.run(async (text, message) => (await import('/shell/notifications/notifications.js')).show('Bob', text, message), text, message)
+      page.run(async (text, message) =>
+        (await import('/shell/notifications/notifications.js')).show('Bob', text, message), text, message)
 
     test('a deleted message is taken back although it is not the last one', async () => {
       const chat = await scene.group('Quiet')

@@ -1,7 +1,7 @@
 // What the type checker can't know by itself: the page's own elements, and what browsers have learnt since its release.
 //   tsc --project Web/chat/tests
 
-import type { Message } from '/client.js'
+import type { Conversation, Message } from '/client.js'
 import type { VoiceNote } from '../conversation/attachments/voice-note.js'
 import type { UserAvatar } from '../conversation/people/avatar.js'
 import type { ChatMessage } from '../conversation/message/chat-message.js'
@@ -13,7 +13,6 @@ import type { ConversationList } from '../shell/sidebar/conversation-list.js'
 import type { ConversationRow } from '../shell/sidebar/conversation-row.js'
 import type { SearchResults } from '../shell/sidebar/search-results.js'
 import type { SignIn } from '../shell/sign-in/sign-in.js'
-import type { ThreadPanel } from '../features/threads/panel.js'
 
 declare global {
   interface HTMLElementTagNameMap {
@@ -25,7 +24,6 @@ declare global {
     'roost-messages': MessageList
     'roost-people': PeoplePicker
     'roost-results': SearchResults
-    'roost-thread': ThreadPanel
     'roost-voice': VoiceNote
     'sign-in': SignIn
     'roost-avatar': UserAvatar
@@ -47,6 +45,7 @@ declare global {
     wakeLock?: { request(type: 'screen'): Promise<{ release(): Promise<void> }> }
   }
   interface HTMLElementEventMap {
+    'search-in': CustomEvent<Conversation>
     sent: CustomEvent<string>
     reply: CustomEvent<Message>
     edit: CustomEvent<Message>

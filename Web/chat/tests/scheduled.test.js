@@ -221,7 +221,8 @@ describe('later', { skip, timeout: 600_000 }, () => {
   })
 
   const seePaused = () =>
-    page.until(async () => (await import('/features/later/state.js')).later().scheduled.some(({ meta }) => meta?.paused))
+    page.until(async () =>
+      (await import('/features/later/state.js')).later().scheduled.some(({ meta }) => meta?.paused))
   async function beginEdit(addition) {
     await page.click('.scheduled')
     await page.click('roost-scheduled button', 'Edit')

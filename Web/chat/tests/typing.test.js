@@ -4,6 +4,7 @@ import { until } from '../../../Clients/JavaScript/test/support/clients.js'
 import { setUpTeam } from '../../../Clients/JavaScript/test/support/teams.js'
 import { Key } from './support/browser.js'
 import { countFields, sources } from './support/fields.js'
+import { isOfDeletedFeature } from './support/imports.js'
 import { Scene, skip } from './support/scene.js'
 
 /**
@@ -11,11 +12,15 @@ import { Scene, skip } from './support/scene.js'
  * leads on to them. The others say what keeps their text.
  */
 const FIELDS = {
-  'conversation/dialogs/details.js': { count: 2, dialog: 'conversation/dialogs/details.js', click: ['summary', 'Group settings'] },
+  'conversation/dialogs/details.js': {
+    count: 2, dialog: 'conversation/dialogs/details.js', click: ['summary', 'Group settings'],
+  },
   'shell/dialogs/new-group.js': { count: 2, dialog: 'shell/dialogs/new-group.js' },
   'features/reports/report.js': { count: 1, dialog: 'features/reports/report.js' },
   'shell/dialogs/settings.js': { count: 2, dialog: 'shell/dialogs/settings.js' },
-  'features/programs/credentials.js': { count: 1, dialog: 'conversation/dialogs/details.js', click: ['summary', 'Incoming webhooks'] },
+  'features/programs/credentials.js': {
+    count: 1, dialog: 'conversation/dialogs/details.js', click: ['summary', 'Incoming webhooks'],
+  },
   'shell/settings/status.js': { count: 1, dialog: 'shell/dialogs/settings.js', click: ['button', 'Set a status'] },
   'features/team/settings.js': { count: 1, dialog: 'features/team/page.js', click: ['summary', 'Name and logo'] },
   'features/team/setup.js': { count: 1, dialog: 'features/team/setup.js', click: ['button', 'Continue'] },
@@ -30,7 +35,8 @@ const FIELDS = {
 }
 
 test('each field for writing is listed with what keeps its text', () => {
-  assert.deepEqual(countFields(), Object.fromEntries(Object.entries(FIELDS).map(([path, { count }]) => [path, count])))
+  const listed = Object.entries(FIELDS).filter(([path]) => !isOfDeletedFeature(path))
+  assert.deepEqual(countFields(), Object.fromEntries(listed.map(([path, { count }]) => [path, count])))
 })
 
 test('each dialog is made by openDialog, which guards its fields, or is a question', () => {

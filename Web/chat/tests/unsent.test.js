@@ -5,6 +5,7 @@ import { after, before, describe, test } from 'node:test'
 import { until } from '../../../Clients/JavaScript/test/support/clients.js'
 import { barriers, skip as noAxe } from './support/axe.js'
 import { Key } from './support/browser.js'
+import { isOfDeletedFeature } from './support/imports.js'
 import { Scene, skip } from './support/scene.js'
 import { expireToken } from './support/storage.js'
 
@@ -24,7 +25,7 @@ const GUARDS = {
   'conversation/chat-view.js dropDraft': 'the group has been deleted',
   'conversation/conversation-menu.js block': /unsentWarning\(/,
   'conversation/composer/message-composer.js dropDraft': 'the draft is sent, or moves to another key',
-  'conversation/composer/message-composer.js dropEdit': /ask\(t\('Discard what you have typed/,
+  'conversation/composer/message-editor.js dropEdit': /ask\(t\('Discard what you have typed/,
   'conversation/message/message-menu.js discard': /ask\(t\('Delete this message/,
   'conversation/composer/unfinished-edits.js dropEdit': 'the edit changes nothing, or becomes a draft',
   'shell/devices/claim.js finish': /whoWouldLose\(/,
@@ -58,8 +59,9 @@ test('every call that can drop something unsent is guarded', () => {
   const calls = readdirSync(folder, { recursive: true })
     .filter(name => name.endsWith('.js') && !name.startsWith('tests'))
     .flatMap(name => [...read(name).matchAll(DROPPING)].map(([, ...names]) => `${name} ${names.find(Boolean)}`))
-  assert.deepEqual([...new Set(calls)].sort(), Object.keys(GUARDS).sort())
-  for (const [call, guard] of Object.entries(GUARDS)) {
+  const guards = Object.entries(GUARDS).filter(([call]) => !isOfDeletedFeature(call))
+  assert.deepEqual([...new Set(calls)].sort(), guards.map(([call]) => call).sort())
+  for (const [call, guard] of guards) {
     if (guard instanceof RegExp) assert.ok(guard.test(read(call.split(' ')[0])), call)
   }
 })
@@ -157,7 +159,8 @@ describe('what is unsent', { skip, timeout: 600_000 }, () => {
     await page.click('.ask button', 'Cancel')
     await scene.closeDialogs()
     await scene.open('Files')
-    await page.run(async () => void await (await import('/base/on-demand.js')).show('conversation/dialogs/details.js', $('roost-messages').chat))
+    await page.run(async () =>
+      void await (await import('/base/on-demand.js')).show('conversation/dialogs/details.js', $('roost-messages').chat))
     await page.click('dialog button', 'Leave')
     await page.see('.ask', 'will not be sent')
     await page.click('.ask button', 'Cancel')

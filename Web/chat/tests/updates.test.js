@@ -31,7 +31,8 @@ suite('versions of the page', { skip }, () => {
     proxy.hangs = path => path.includes('/selection.js')
     context.after(() => { proxy.hangs = () => false })
     assert.deepEqual(proxy.asked.filter(proxy.hangs), [])
-    assert.equal(await page.run(async () => typeof (await import('/conversation/dialogs/selection.js')).show), 'function')
+    assert.equal(await page.run(async () =>
+      typeof (await import('/conversation/dialogs/selection.js')).show), 'function')
   })
 
   test('a page that misses a file after an upgrade moves to the new version, with its draft', async () => {

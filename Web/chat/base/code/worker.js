@@ -8,7 +8,7 @@ Reflect.set(globalThis, 'Prism', { disableWorkerMessageHandler: true })
 // A request without a text only loads the grammar, so that a slow network does not count against the deadline.
 addEventListener('message', async ({ data: { grammar, text = '' } }) => {
   try {
-    for (const file of filesOf(grammar)) await import(`../${file}`)
+    for (const file of filesOf(grammar)) await import(`../../${file}`)
     const prism = Reflect.get(globalThis, 'Prism')
     postMessage(runsOf(prism.tokenize(text, prism.languages[grammar])))
   } catch {

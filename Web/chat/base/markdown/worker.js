@@ -1,5 +1,5 @@
 // The parser runs in a thread of its own, which the page can end: some texts take it minutes.
-import '../marked.min.js'
+import '../../marked.min.js'
 import { lexerOf } from './lexer.js'
 import { read } from './read.js'
 

@@ -21,8 +21,8 @@ export function textOf({ text, meta }) {
   return meta?.group_call ? text.replace(/^📹 (?=http)/, `📹 ${t('Join the call:')} `) : text
 }
 
-/** The question of a poll is fixed once somebody has voted, or it is closed. */
-export const isFixedPoll = ({ poll }) => Boolean(poll?.closed || poll?.counts.some(Boolean))
+/** Whether a node refuses to edit a text. That is so for a poll once somebody has voted, or it is closed. */
+export const hasFixedText = ({ poll }) => Boolean(poll?.closed || poll?.counts.some(Boolean))
 
 /** A message in one line, for lists, quotes and notifications. */
 export function summary(message) {

@@ -32,7 +32,9 @@ export function playerOf(file, tabIndex, standIn) {
 export function drawThumbnail(quote, message) {
   const hadFiles = quote.quoted?.attachments.length
   quote.quoted = message
-  if (hadFiles || message?.attachments.length) withModule('conversation/attachments/thumbnail.js', ({ draw }) => draw(quote))
+  if (hadFiles || message?.attachments.length) {
+    withModule('conversation/attachments/thumbnail.js', ({ draw }) => draw(quote))
+  }
 }
 
 /** An icon for its kind, the name, and below that the ending and the size. */

@@ -42,7 +42,8 @@ class Viewer {
   #caption = element('div', { className: 'caption', dir: 'auto', tabIndex: 0, role: 'note' })
   #zoomOut = zoomButton('−', t('Zoom out'), () => this.#zoom.zoomOut())
   #zoomIn = zoomButton('+', t('Zoom in'), () => this.#zoom.zoomIn())
-  #forward = action('forward', t('Forward'), () => showDialog('conversation/dialogs/forward.js', this.#chat, this.#message))
+  #forward = action('forward', t('Forward'), () =>
+    showDialog('conversation/dialogs/forward.js', this.#chat, this.#message))
   #showInChat = action('thread', t('Show in chat'), () => routeOf(this.#dialog).go(placeOfMessage(this.#message)))
   #previous = button('back', t('Previous'), () => this.#step(-1))
   #next = button('next', t('Next'), () => this.#step(1))

@@ -1,38 +1,31 @@
 import '../attachments/file-tray.js'
-import { Follower, listen, parts, write } from '../../base/dom.js'
-import { attempt } from '../../base/errors.js'
+import { Follower, parts } from '../../base/dom.js'
 import { t } from '../../base/language.js'
-import { load, loaded, show, withModule } from '../../base/on-demand.js'
+import { show, withModule } from '../../base/on-demand.js'
 import { roost } from '../../base/roost.js'
-import { onDevice } from '../../base/storage.js'
 import { unreachedIn } from '../../base/text/mentions.js'
-import { isFixedPoll, leads, lifetime, slowMode } from '../../base/text/summary.js'
-import { when } from '../../base/text/time.js'
-import { ask } from '../../base/ui/ask.js'
 import { placeOf } from '../../base/ui/menu.js'
-import { note } from '../../base/ui/notes.js'
-import { EDIT_KEY, addToDraft, draftOf, dropDraft, followDrafts, keepDraft } from '../drafts.js'
+import { addToDraft, draftOf, dropDraft, followDrafts, keepDraft } from '../drafts.js'
 import { current } from '../gone.js'
+import { attachMenu, composerExtensions } from '../slots.js'
 import { placeholderOf } from '../unstarted-chat.js'
 import { formatByKey, isInCodeBlock } from './formatting.js'
-import { learnPeople, mayHaveLink, peopleIn, send } from './outgoing.js'
+import { MessageEditor } from './message-editor.js'
+import { drawNotices } from './notices.js'
+import { learnPeople, peopleIn, send } from './outgoing.js'
 import { learnOutsiders, withOutsiders } from './outsiders.js'
 import { WritingAbout } from './writing-about.js'
 
 const typesOnGlass = matchMedia('(pointer: coarse)')
-/** The Up key looks for the user's last message among this many. */
-const MAX_SEARCHED = 1000
-/** A message that is not among this many last ones is probably off the screen. */
-const NEAR_END = 10
-/** This module is loaded when an edit begins, or when a chat has a stored one. */
-const EDITS = 'conversation/composer/unfinished-edits.js'
 
-/** Where one writes: a new message, an answer, or another version of an old one. */
+/** Where one writes a message. It lends its field to `MessageEditor` while an old one is edited. */
 export class MessageComposer extends Follower {
   #parts = parts(this)
   /** @type {import('./mention-list.js').MentionList | undefined} */
   #mentions
   #about = new WritingAbout(this.#parts)
+  #editor = new MessageEditor(this, this.#about, { fill: text => this.#fill(text), end: () => this.#endAbout() })
+  #extensions = []
   #chat
   /** What Enter and "Send anyway" do after a hint: it sends now, or asks for a time. */
   #resume
@@ -40,28 +33,21 @@ export class MessageComposer extends Follower {
   #checkedNames
 
   connectedCallback() {
-    const { input, cancel, emoji, attach, record, tray, also } = this.#parts
+    const { input, cancel, emoji, attach, tray, also } = this.#parts
+    this.#extensions = composerExtensions.map(extend => extend(this))
     this.querySelector('form').addEventListener('submit', event => {
       event.preventDefault()
       if (this.#parts.hint.contains(event.submitter)) this.#resume()
-      else this.#send()
+      else this.send()
     })
     input.addEventListener('input', () => this.#typed())
     input.addEventListener('keydown', event => this.#key(event))
     cancel.addEventListener('click', () => this.#cancel())
     emoji.addEventListener('click', event => this.#pickEmoji(event))
     attach.addEventListener('click', event => tray.offer(placeOf(event),
-      ['poll', t('Poll'), () => this.#newPoll()],
-      isSecureContext && ['location', t('Location'), () => show('features/location/location.js', this.#chat.id, this)],
-      this.#maySchedule ? ['sending', t('Send later'), () => this.#sendLater()]
-        : ['sending', t('Scheduled messages'), () => show('features/later/dialog.js', 'scheduled')],
+      ...attachMenu.flatMap(entriesOf => entriesOf(this)),
       typesOnGlass.matches ? ['info', t('Formatting'), () => show('conversation/dialogs/help.js', false)]
         : ['info', t('Formatting and keys'), () => show('conversation/dialogs/help.js')]))
-    this.#parts.send.addEventListener('contextmenu', event => {
-      event.preventDefault()
-      this.#sendLater()
-    })
-    record.addEventListener('click', () => this.#record())
     tray.addEventListener('change', () => {
       keepDraft(this.#chat.id, { files: tray.files, asFiles: tray.asFiles })
       this.#grow()
@@ -69,23 +55,27 @@ export class MessageComposer extends Follower {
     })
     also.addEventListener('change', () => keepDraft(this.#chat.id, { alsoInMain: also.checked }))
     this.untilRemoved(...followDrafts(id => id === this.#chat?.id && this.restore()))
-    this.untilRemoved(listen(window, 'roost-edit', ({ detail }) => detail === this.#chat?.id && this.#followEdit()))
-    this.untilRemoved(listen(window, 'roost-update', event => this.#about.editing && event.preventDefault()))
+    this.untilRemoved(...this.#editor.follow())
   }
+
+  get chat() { return this.#chat }
+
+  /** @returns {HTMLTextAreaElement} */
+  get field() { return this.#parts.input }
+
+  /** @returns {HTMLButtonElement} It is disabled while there is nothing to send. */
+  get sendButton() { return this.#parts.send }
+
+  get isEditing() { return Boolean(this.#about.editing) }
 
   /** A chat, or null for none. */
   show(chat, mayFocus) {
-    this.querySelector('roost-recorder')?.remove()
+    for (const each of this.#extensions) each.clear?.()
     this.#chat = chat
     this.#about.editing = null
     this.#mentions?.close()
     this.restore()
-    if (chat && (loaded.has(EDITS) || onDevice.getItem(EDIT_KEY + chat.id))) {
-      withModule(EDITS, ({ unfinishedEdit }) => {
-        const left = chat === this.#chat && !this.#about.editing && unfinishedEdit(chat.id)
-        if (left) this.#showEdit(left.message, left.text)
-      })
-    }
+    if (chat) this.#editor.resume()
     if (chat && mayFocus && !typesOnGlass.matches) this.focus()
   }
 
@@ -104,26 +94,15 @@ export class MessageComposer extends Follower {
   /** Whether one may write here, and what one writes about, can change while the chat is open. */
   draw() {
     if (!this.#about.draw(this.#chat)) {
-      const isRescued = this.#about.editing && loaded.get(EDITS)?.moveEditToDraft(this.#chat.id)
-      if (isRescued) note(t('The message is gone. Your text is now a draft.'))
+      this.#editor.moveToDraft()
       return this.#endAbout()
     }
     if (!this.#chat) return
     this.#followUnsent()
-    const { canSend, blocked, peer, ttl, slowSeconds } = this.#chat.conversation
-    this.querySelector('form').hidden = !canSend
-    this.#parts.also.parentElement.hidden = !this.#chat.rootSeq || Boolean(this.#about.editing)
-    this.#parts.closed.hidden = canSend
-    this.#parts.unblock.hidden = !blocked
-    this.#parts.unblock.onclick = () => attempt(roost.unblock(peer.id))
-    if (!canSend) write(this.#parts.why, whyClosed(this.#chat.conversation))
-    this.#parts.lifetime.parentElement.hidden = !ttl
-    write(this.#parts.lifetime, ttl ? lifetime(ttl) : '')
-    this.#parts.slow.parentElement.hidden = !slowSeconds || !canSend || leads(this.#chat.conversation)
-    write(this.#parts.slow, slowSeconds ? slowMode(slowSeconds) : '')
-    if (this.#chat.conversation.scheduled || this.querySelector('.scheduled')) {
-      withModule('features/later/scheduled/line.js', ({ draw }) => draw(this, this.#chat?.conversation))
-    }
+    this.querySelector('form').hidden = !this.#chat.conversation.canSend
+    this.#parts.also.parentElement.hidden = !this.#chat.rootSeq || this.isEditing
+    drawNotices(this.#parts, this.#chat.conversation)
+    for (const each of this.#extensions) each.draw?.(this.#chat)
   }
 
   /** Once the answered message is sent, the draft needs its `seq`, since it may no longer be loaded after a reload. */
@@ -138,7 +117,7 @@ export class MessageComposer extends Follower {
   focus() { this.#parts.input.focus() }
 
   reply({ id, seq, expiresAt, sender }) {
-    this.#leaveEdit(() => {
+    this.#editor.leave(() => {
       this.#about.editing = null
       keepDraft(this.#chat.id, { replyTo: { id, seq, expiresAt, senderId: sender.id } })
       this.restore()
@@ -146,40 +125,7 @@ export class MessageComposer extends Follower {
     })
   }
 
-  edit(message) {
-    if (message.id === this.#about.editing?.id) this.focus()
-    else this.#leaveEdit(() => this.#showEdit(message, message.text))
-  }
-
-  /** Asks first if an edit would be lost. Otherwise `next` runs at once, since iOS opens its keyboard only then. */
-  async #leaveEdit(next) {
-    const chat = this.#chat
-    const isChanged = this.#about.editing && this.#about.editing.text !== this.#parts.input.value
-    if (isChanged && !await ask(t('Discard what you have typed?'), [t('Discard')])) return
-    loaded.get(EDITS)?.dropEdit(chat.id)
-    if (chat === this.#chat) next()
-  }
-
-  #showEdit(message, text) {
-    this.#about.editing = message
-    this.#fill(text)
-    this.#keepEdit()
-    this.draw()
-    this.focus()
-  }
-
-  #keepEdit() {
-    withModule(EDITS, ({ keepEdit }) =>
-      this.#about.editing && keepEdit(this.#chat.id, this.#about.editing, this.#parts.input.value))
-  }
-
-  /** Another tab has changed the edit that is shown here, or ended it. */
-  #followEdit() {
-    if (!this.#about.editing) return
-    const left = loaded.get(EDITS).unfinishedEdit(this.#chat.id)
-    if (left) this.#fill(left.text)
-    else this.#endAbout()
-  }
+  edit(message) { this.#editor.begin(message) }
 
   /** Back to a new message, and to what was begun of it. */
   #endAbout() {
@@ -189,7 +135,7 @@ export class MessageComposer extends Follower {
   }
 
   #cancel() {
-    this.#leaveEdit(() => {
+    this.#editor.leave(() => {
       this.#endAbout()
       this.focus()
     })
@@ -208,8 +154,7 @@ export class MessageComposer extends Follower {
     const isEmpty = !this.#parts.input.value.trim() && !this.#files.length
     this.#parts.send.disabled = isEmpty
     this.#parts.send.hidden = isEmpty && !this.#about.editing
-    this.#parts.record.hidden = !this.#parts.send.hidden
-    this.#previewLink()
+    for (const each of this.#extensions) each.input?.()
     this.#learnOutsiders()
   }
 
@@ -219,13 +164,6 @@ export class MessageComposer extends Follower {
     const names = value.match(/[@＠].{0,64}/g)?.join()
     if (this.#chat && names && names !== this.#checkedNames) learnOutsiders(value, peopleIn(this.#chat))
     this.#checkedNames = names
-  }
-
-  /** The code for previews is loaded with the first link that is typed. */
-  #previewLink() {
-    const { preview, input } = this.#parts
-    if (!('preview' in preview) && !mayHaveLink(input.value)) return
-    withModule('features/previews/draft-preview.js', ({ draw }) => draw(preview, !this.#about.editing && this.#chat?.id, input))
   }
 
   /** An edit changes only the text. */
@@ -244,7 +182,7 @@ export class MessageComposer extends Follower {
       this.#checkedNames = undefined
       this.#learnOutsiders()
     })
-    if (this.#about.editing) return this.#keepEdit()
+    if (this.#about.editing) return this.#editor.keep()
     keepDraft(this.#chat.id, { text: value })
     if (value) this.#chat.keystroke?.()
   }
@@ -265,69 +203,43 @@ export class MessageComposer extends Follower {
     const isSending = () => event.ctrlKey || event.metaKey || !(typesOnGlass.matches || isInCodeBlock(event.target))
     if (event.key === 'Enter' && !event.shiftKey && isSending()) {
       event.preventDefault()
-      if (this.#parts.hint.hidden) this.#send()
+      if (this.#parts.hint.hidden) this.send()
       else this.#resume()
-    } else if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) {
-      event.preventDefault()
-      this.#sendLater()
     } else if (event.key === 'Escape' && !this.#parts.about.hidden) {
       // Or a dialog of the page around would close too.
       event.preventDefault()
       this.#cancel()
     } else if (event.key === 'ArrowUp' && !event.altKey && !this.#parts.input.value) {
       event.preventDefault()
-      this.#editLast()
+      this.#editor.beginLast()
+    } else {
+      for (const each of this.#extensions) each.key?.(event)
     }
   }
 
-  async #editLast() {
-    const chat = this.#chat
-    const list = this.closest('roost-view, roost-thread').querySelector('roost-messages')
-    // Writing moves the read mark, so the user's last message is no newer than the mark.
-    if (chat.hasNewer && !chat.messages.some(({ seq }) => seq >= chat.conversation.readSeq)) {
-      await list.toLatest(false)
-      if (chat !== this.#chat || chat.hasNewer || this.#parts.input.value) return
-    }
-    const findLast = () => chat.messages.findLast(({ mine, text }) => mine && text)
-    for (let count = chat.messages.length; !findLast() && chat.hasOlder && count < MAX_SEARCHED; count += 100) {
-      const isLoaded = await attempt(chat.loadOlder(100).then(() => true))
-      if (!isLoaded || chat !== this.#chat || this.#parts.input.value) return
-    }
-    const last = findLast()
-    if (!last || isFixedPoll(last)) return
-    if (list.place || !chat.messages.slice(-NEAR_END).includes(last)) list.jumpTo(last.seq, last.id)
-    this.edit(last)
-  }
-
-  get #draft() {
+  get draft() {
     // A tab at the start is the empty first cell of a pasted table.
     const text = this.#parts.input.value.trimEnd().replace(/^[^\S\t]+/, '')
-    return { ...draftOf(this.#chat.id), text, preview: this.#parts.preview.preview }
+    return Object.assign({ ...draftOf(this.#chat.id), text }, ...this.#extensions.map(each => each.draft?.()))
   }
 
-  get #maySchedule() { return !this.#about.editing && !this.#parts.send.disabled }
+  closeSuggestions() { this.#mentions?.close() }
 
-  #sendLater() {
-    this.#mentions?.close()
-    if (!this.#maySchedule || this.#hint(this.#sendLater)) return
-    show('features/later/scheduled/send-later.js', this.#chat, this.#draft, this)
-  }
-
-  #send() {
-    const { text } = this.#draft
+  send() {
+    const { text } = this.draft
     if (!text && !this.#files.length) return
-    if (this.#hint(this.#send)) return
+    if (this.holdBack(() => this.send())) return
     const { editing } = this.#about
     this.#about.editing = null
-    if (editing) this.#sendEdit(this.#chat, current(this.#chat, editing), text)
-    else this.#sendNew(this.#chat, this.#draft)
+    if (editing) this.#editor.send(this.#chat, current(this.#chat, editing), text)
+    else this.#sendNew(this.#chat, this.draft)
     this.#mentions?.close()
     this.restore()
     this.focus()
   }
 
   /** Holds a message back once if a name in it reaches nobody, and returns whether it did. */
-  #hint(resume) {
+  holdBack(resume) {
     const { hint, input } = this.#parts
     const { conversation: { type, memberCount }, members } = this.#chat
     if (!hint.hidden || type === 'direct' || type === 'self' || members.length < memberCount) return false
@@ -348,47 +260,13 @@ export class MessageComposer extends Follower {
   async #sendNew(chat, draft) {
     this.dispatchEvent(new Event('sending', { bubbles: true }))
     dropDraft(chat.id)
-    if (draft.scheduling) withModule('features/later/scheduled/send-later.js', ({ withdraw }) => withdraw(chat.conversation.id, draft))
-    if (await send(chat, draft)) return this.dispatchEvent(new CustomEvent('sent', { composed: true, detail: chat.id }))
+    for (const each of this.#extensions) each.send?.(chat, draft)
+    if (await send(chat, draft)) return this.reportSent(chat)
     addToDraft(chat.id, draft)
     this.restore()
   }
 
-  /** An edit that is refused, such as one that is too long, comes back into the field. */
-  async #sendEdit(chat, message, text) {
-    loaded.get(EDITS)?.dropEdit(chat.id)
-    if (text === message.text && !message.error) return
-    const userId = roost.me.id
-    const isDone = await attempt(load(EDITS).then(({ edit }) => edit(chat, message, text)).then(() => true))
-    if (isDone || roost.me?.id !== userId) return
-    const isShown = this.isConnected && chat.id === this.#chat?.id
-    if (loaded.get(EDITS)?.unfinishedEdit(chat.id) || (isShown && this.#about.editing)) {
-      addToDraft(chat.id, { text, replyTo: null, files: [], asFiles: false })
-    } else if (isShown) this.#showEdit(message, text)
-    else withModule(EDITS, ({ keepEdit }) => keepEdit(chat.id, message, text))
-  }
-
-  /** A poll takes over the message that the draft answers, and leaves the rest of the draft alone. */
-  #newPoll() {
-    const chat = this.#chat
-    show('features/polls/new-poll.js', chat.id, async (text, poll) => {
-      if (!await send(chat, { ...draftOf(chat.id), text, poll, files: [] })) return false
-      keepDraft(chat.id, { replyTo: null, alsoInMain: false })
-      this.restore()
-      return this.dispatchEvent(new CustomEvent('sent', { composed: true, detail: chat.id }))
-    })
-  }
-
-  /** A recording becomes part of the draft first, and so is kept whatever ends it. */
-  #record() {
-    const [chat, me] = [this.#chat, roost.me.id]
-    show('features/voice-notes/recorder.js', this, (recording, isToBeSent) => {
-      if (roost.me?.id !== me) return
-      addToDraft(chat.id, { text: '', replyTo: null, files: [recording], asFiles: false })
-      this.restore()
-      if (isToBeSent && chat === this.#chat) this.#send()
-    })
-  }
+  reportSent(chat) { this.dispatchEvent(new CustomEvent('sent', { composed: true, detail: chat.id })) }
 
   #pickEmoji(event) {
     show('conversation/dialogs/emoji-picker.js', placeOf(event), emoji => {
@@ -405,18 +283,6 @@ function takeOverDraft({ id, type, peer }) {
   if (!placeholder || placeholder === id) return
   addToDraft(id, draftOf(placeholder))
   dropDraft(placeholder)
-}
-
-function whyClosed({ blocked, peer, role, type, silencedUntil }) {
-  if (peer?.deleted) return t('This account has been deleted.')
-  if (peer?.disabled) return t('This account is disabled.')
-  if (blocked) return t('You have blocked {name}.', { name: peer.name })
-  if (!role) return t('You are not a member of this chat any more.')
-  if (silencedUntil === Infinity) return t('An admin has silenced you. You can still read.')
-  if (silencedUntil) {
-    return t('An admin has silenced you until {time}. You can still read.', { time: when(silencedUntil, roost.now()) })
-  }
-  return type === 'channel' ? t('Only admins write here.') : t('You can read this chat, but not write in it.')
 }
 
 customElements.define('roost-composer', MessageComposer)

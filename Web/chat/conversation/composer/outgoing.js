@@ -7,6 +7,7 @@ import { EVERYBODY, MAX_MENTIONS, allNamedIn, mentionsIn, withQuoted } from '../
 import { ask } from '../../base/ui/ask.js'
 import { note } from '../../base/ui/notes.js'
 import { forSending } from '../attachments/photo.js'
+import { afterSending } from '../slots.js'
 import { UnstartedChat } from '../unstarted-chat.js'
 import { withOutsiders } from './outsiders.js'
 
@@ -15,8 +16,8 @@ import { withOutsiders } from './outsiders.js'
  * @typedef {import('/client.js').Message} Message
  * @typedef {import('../gone.js').Reference & { senderId?: string }} Quoted
  * @typedef {{ text: string, replyTo: Quoted | null, files: File[], asFiles?: boolean }
- *   & { link?: import('../../features/previews/draft-preview.js').Link | null }
- *   & Pick<import('/client.js').Draft, 'poll' | 'preview' | 'alsoInMain'>} Draft
+ *   & Pick<import('/client.js').Draft, 'poll' | 'preview' | 'alsoInMain'> & Record<string, any>} Draft
+ *   Extensions may keep properties of their own in it.
  */
 
 /** In a larger conversation only the first members, and those who have written lately, can be mentioned. */
@@ -109,8 +110,9 @@ export function send(chat, draft) {
 }
 
 /** @param {Chat | UnstartedChat} shown @param {Draft} draft */
-async function handOver(shown, { text: typed, replyTo, files, asFiles, poll, preview, link, alsoInMain }) {
-  const text = await withEmoji(typed)
+async function handOver(shown, draft) {
+  const { replyTo, files, asFiles, poll, preview, alsoInMain } = draft
+  const text = await withEmoji(draft.text)
   const outgoing = await prepareFiles({ files, asFiles })
   if (!outgoing) return false
   const chat = shown instanceof UnstartedChat ? await shown.start() : shown
@@ -122,9 +124,8 @@ async function handOver(shown, { text: typed, replyTo, files, asFiles, poll, pre
     text, poll, preview, alsoInMain, original, files: outgoing, mentions,
     replyTo: /** @type {Message | null} */ (replyTo) ?? undefined,
   })
-  const previewing = !preview && !poll && mayHaveLink(text) && Promise.all([sent, load('features/previews/late.js')])
-    .then(([message, { addPreview }]) => addPreview(chat, message, !link?.preview && link?.url)).catch(() => {})
-  if (chat !== shown) Promise.resolve(previewing).then(() => chat.close())
+  const finished = Promise.allSettled(afterSending.map(run => run(chat, { ...draft, text }, sent)))
+  if (chat !== shown) finished.then(() => chat.close())
   return true
 }
 
@@ -144,14 +145,12 @@ export async function prepareFiles({ files, asFiles }) {
   return outgoing
 }
 
-/** @param {string} text */
-export const mayHaveLink = text => /:\/\/|www\./i.test(text)
-
 /**
  * Replaces the codes that were pasted, or typed faster than the emoji could load.
  * @param {string} text @returns {Promise<string>}
  */
 export const withEmoji = text => !/(^|\s):[\w+-]+:/.test(text) ? Promise.resolve(text) : Promise.race([
-  load('conversation/composer/emoji-completion.js').then((/** @type {any} */ module) => module.withEmoji(text)).catch(() => text),
+  load('conversation/composer/emoji-completion.js').then((/** @type {any} */ module) =>
+    module.withEmoji(text)).catch(() => text),
   new Promise(resolve => setTimeout(resolve, EMOJI_PATIENCE_MS, text)),
 ])

@@ -11,7 +11,8 @@ import { peopleFor, withEmoji, withoutReload } from './outgoing.js'
 
 /**
  * The ids of those whom a message mentions with a new text. Whoever it quotes stays, also if their name goes.
- * @param {Omit<Message, 'state'>} message @param {string} text @param {import('../../base/text/mentions.js').Named[]} people
+ * @param {Omit<Message, 'state'>} message @param {string} text
+ * @param {import('../../base/text/mentions.js').Named[]} people
  */
 export async function mentionsOfEdited(message, text, people) {
   const { conversationId, replyTo, thread, mentions: before } = message

@@ -17,6 +17,7 @@ import { descriptionField } from '../groups/description.js'
 import { restrictions, rules } from '../groups/rules.js'
 import { personRow, writeName } from '../people/people.js'
 import { hasLevel, mayAddTo } from '../rights.js'
+import { groupSections, groupTiles } from '../slots.js'
 import { unsentWarning } from '../unsent-warning.js'
 import { GroupLevel } from './notification-level.js'
 
@@ -32,7 +33,8 @@ export function show(chat, isAdding = false) {
   if (type === 'self' || type === 'direct') return showPerson(chat)
   const restricted = section(t('Banned and silenced'), () => restrictions(chat))
   // Its list is loaded anew when it is unfolded.
-  const restrict = member => showDialog('conversation/groups/restrict.js', chat, member).then(() => { restricted.open = false })
+  const restrict = member =>
+    showDialog('conversation/groups/restrict.js', chat, member).then(() => { restricted.open = false })
   const description = element('div', { className: 'description', dir: 'auto' })
   /** @type {string | null} */
   let described = null
@@ -48,10 +50,11 @@ export function show(chat, isAdding = false) {
     element('div', { className: 'tiles' }, mute, ...ways(chat)),
     hasLevel(chat.conversation) ? section(t('Notifications'), () => new GroupLevel(id)) : '',
     ...mayAddTo(chat.conversation)
-      ? [wideButton('link', t('Invite with a link'), () => showDialog('conversation/groups/invite-links.js', chat)), adding] : [],
+      ? [wideButton('link', t('Invite with a link'), () =>
+        showDialog('conversation/groups/invite-links.js', chat)), adding] : [],
     ...leads(chat.conversation) ? [
       section(t('Group settings'), () => element('div', {}, editor(chat), rules(chat), disappearing(chat))),
-      section(t('Incoming webhooks'), () => showDialog('features/programs/hooks.js', chat)), restricted,
+      ...groupSections.map(({ title, module }) => section(title(), () => showDialog(module, chat))), restricted,
     ] : [],
     count, members,
     element('button', { type: 'button', className: 'danger', hidden: !role, onclick: () => leave(chat) },
@@ -92,7 +95,8 @@ export function show(chat, isAdding = false) {
 function showPerson(chat) {
   const { peer, role } = chat.conversation
   // Without a role there is no conversation yet, and nothing to set.
-  showDialog('conversation/dialogs/person.js', (peer ?? roost.me).id, ...(role && !roost.me.guest ? [disappearing(chat)] : []))
+  showDialog('conversation/dialogs/person.js', (peer ?? roost.me).id, ...(role &&
+    !roost.me.guest ? [disappearing(chat)] : []))
 }
 
 /** What members should know before they write. */
@@ -106,12 +110,12 @@ function ways(chat) {
   const route = routeOf()
   const search = () => {
     route.go(route.open)
-    showDialog('shell/sidebar/search-results.js', layer().querySelector('roost-results'), chat.conversation)
+    layer().dispatchEvent(new CustomEvent('search-in', { bubbles: true, detail: chat.conversation }))
   }
   return [
     ...route.isFixed ? [] : [wideButton('search', t('Search'), search)],
     wideButton('camera', t('Media'), () => showDialog('conversation/dialogs/selection.js', chat, 'withFiles')),
-    wideButton('pin', t('Pinned'), () => showDialog('conversation/dialogs/selection.js', chat, 'pinned')),
+    ...groupTiles.map(tileOf => wideButton(...tileOf(chat))),
   ]
 }
 

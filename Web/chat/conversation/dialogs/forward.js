@@ -5,13 +5,13 @@ import { roost } from '../../base/roost.js'
 import { searchable } from '../../base/text/names.js'
 import { openDialog, searchField } from '../../base/ui/dialog.js'
 import { note } from '../../base/ui/notes.js'
-import { contentToForward } from '../../features/later/saved/forward.js'
 import { allAtOnce, report } from '../batch.js'
 import { closeWith } from '../close-with.js'
 import { findPeople } from '../people/find-people.js'
 import { personRow } from '../people/people.js'
 import { mayWriteTo } from '../rights.js'
 import { findChats } from '../search/operators.js'
+import { messageOriginals } from '../slots.js'
 
 /**
  * A conversation, or a person with whom there is none yet and whose id it then has.
@@ -107,7 +107,7 @@ export function show(chat, chosen, finish) {
   async function handOver({ id, peer }, wanted) {
     const started = id === peer?.id ? await roost.openDirect(id, { history: 0 }) : null
     started?.close()
-    const contents = new Map(wanted.map(message => [message, contentToForward(message)]))
+    const contents = new Map(wanted.map(message => [message, originalOf(message)]))
     // The messages keep their order although some originals have to be fetched.
     await Promise.allSettled(contents.values())
     const chatId = started?.id ?? id
@@ -119,6 +119,9 @@ export function show(chat, chosen, finish) {
     return failures
   }
 }
+
+/** @param {Message} message */
+const originalOf = message => messageOriginals.map(({ toForward }) => toForward(message)).find(Boolean)
 
 /** @param {string} chatId @param {string[]} ids of the copies that were refused */
 async function discardCopies(chatId, ids) {

@@ -54,7 +54,8 @@ function drawFiles(parent, hits, chat) {
   const draw = (shown, { file, message }) => {
     shown.show(file, message, 0)
     if (kindOf(file) === 'voice') return
-    shown.onclick = () => showDialog('conversation/attachments/viewer.js', file, chat, message, () => [...hits.messages].reverse())
+    shown.onclick = () =>
+      showDialog('conversation/attachments/viewer.js', file, chat, message, () => [...hits.messages].reverse())
   }
   arrange(parent.firstChild, all.filter(isTile), () => element('roost-file'), draw)
   arrange(parent.lastChild, all.filter(placed => !isTile(placed)), () => element('roost-file'), draw)

@@ -5,6 +5,7 @@ import { HERE } from '../../base/storage.js'
 import { learnTeam } from '../../base/team.js'
 
 /** @typedef {import('/client.js').Listing} Listing */
+/** @typedef {{ name: string, issuer: string, login?: { label: string } }} Issuer */
 
 /**
  * The code in what follows the # of an invite link. Whatever has stuck to its end is left out.
@@ -18,7 +19,7 @@ export const refusedInvites = new Map()
 /**
  * Who can get an account here. Empty if the node does not answer. Each answer also brings the team up to date.
  * @returns {Promise<{ passwords?: boolean, registration?: string, list_people?: boolean, needs_setup?: boolean,
- *   sign_on_open?: boolean, issuers?: import('../../shell/sign-in/provider-login.js').Issuer[] }>}
+ *   sign_on_open?: boolean, issuers?: Issuer[] }>}
  */
 export async function admission() {
   const signal = /** @type {any} */ (AbortSignal).timeout(5000)

@@ -6,6 +6,7 @@ import { roost } from '../../base/roost.js'
 import { when } from '../../base/text/time.js'
 import { ask } from '../../base/ui/ask.js'
 import { durations, form, openDialog, select } from '../../base/ui/dialog.js'
+import { signUpDialog } from '../slots.js'
 import { linkBox } from './link-box.js'
 import { isClosedToNewcomers, offersSignUp, whoInvitesNewcomers } from './sign-up-offer.js'
 
@@ -19,7 +20,7 @@ const DAY = 86_400
  */
 export async function show(chat) {
   const [maySignUp, isClosed] = await Promise.all([offersSignUp(), isClosedToNewcomers()])
-  if (maySignUp) return void await showDialog('features/team/invites.js', chat)
+  if (maySignUp) return void await showDialog(signUpDialog.module, chat)
   openDialog(t('Invite to {chat}', { chat: chat.conversation.title }),
     isClosed ? whoInvitesNewcomers() : '', ...inviteLinks(chat.invites))
 }

@@ -2,11 +2,12 @@ import { element, layer } from '../../base/dom.js'
 import { t } from '../../base/language.js'
 import { routeOf } from '../../base/route.js'
 import { currentTeam, isAdmin, mayInvite } from '../../base/team.js'
+import { signUpDialog } from '../slots.js'
 import { admission } from './invitation.js'
 
 /** Whether to offer links that create an account. A page that has the element signs its users up by itself. */
 export async function offersSignUp() {
-  if (!currentTeam() || !routeOf().isInAddress) return false
+  if (!signUpDialog.module || !currentTeam() || !routeOf().isInAddress) return false
   // Nothing tells an open page when members may begin to invite, or no longer.
   if (!isAdmin()) await admission()
   return mayInvite()

@@ -6,18 +6,19 @@ import { routeOf, threadOf } from '../../base/route.js'
 import { personBehind } from '../../base/text/mentions.js'
 import { arrowKeys } from '../../base/ui/arrow-keys.js'
 import { placeOf } from '../../base/ui/menu.js'
-import { messageMenu } from '../message/message-menu.js'
+import { openMessageMenu } from '../message/message-menu.js'
 import { react } from '../message/reacting.js'
+import { messagePickers, messageTools } from '../slots.js'
 
 const cannotHover = matchMedia('(hover: none)')
 
 /** What clicks, touches and keys on the messages of a list mean. */
 export function listenTo(items, list) {
-  const openThread = message => routeOf(list).go(threadOf(message))
   const showQuoted = message => {
     const { seq, message: quoted } = message.replyTo
     const target = seq === message.thread ? message : quoted
-    if (target?.thread && target.thread !== list.chat.rootSeq && roost.hasThreads !== false) openThread(target)
+    const isElsewhere = target?.thread && target.thread !== list.chat.rootSeq && roost.hasThreads !== false
+    if (isElsewhere) routeOf(list).go(threadOf(target))
     else attempt(list.jumpTo(seq, quoted?.id))
   }
   const showMentioned = (message, text) => {
@@ -25,15 +26,10 @@ export function listenTo(items, list) {
     // A mention of everybody leads to the members.
     return id ? show('conversation/dialogs/person.js', id) : show('conversation/dialogs/details.js', list.chat)
   }
-  const select = message => show('features/selecting/selection.js', list, items, [message])
+  const pick = message => messagePickers.forEach(run => run(message, list))
   const menu = (message, event) => {
     const { classList } = event.target.closest('roost-message')
-    messageMenu(list.chat, message, placeOf(event), {
-      reply: () => list.tell('reply', message),
-      openThread: () => openThread(message),
-      edit: () => list.tell('edit', message),
-      select: () => select(message),
-    }).addEventListener('close', () => classList.remove('with-menu'))
+    openMessageMenu(list, message, placeOf(event)).addEventListener('close', () => classList.remove('with-menu'))
     classList.add('with-menu')
   }
 
@@ -50,13 +46,14 @@ export function listenTo(items, list) {
     const button = event.target.closest('button')
     const file = button?.closest('roost-file')?.file
     const mention = event.target.closest('mark:not(a *)')
+    const tool = messageTools.find(({ name }) => name === button?.dataset.do)
     if (!message || button?.closest('roost-voice')) return
-    if ((event.ctrlKey || event.metaKey) && !event.target.closest('a, button, input, label')) select(message)
+    if ((event.ctrlKey || event.metaKey) && !event.target.closest('a, button, input, label')) pick(message)
     else if (file) show('conversation/attachments/viewer.js', file, list.chat, message)
     else if (mention) showMentioned(message, mention.textContent)
     else if (button?.value) react(list.chat, message, button.value)
     else if (button?.classList.contains('quote')) showQuoted(message)
-    else if (button?.dataset.do === 'thread') openThread(message)
+    else if (tool) tool.run(message, list)
     else if (button?.dataset.do === 'stop') list.chat.stop(message)
     else if (button?.dataset.do === 'reply') list.tell('reply', message)
     else if (button?.dataset.do === 'menu' || isTap(event.target, pointerType)) menu(message, event)
@@ -75,16 +72,17 @@ export function listenTo(items, list) {
     if (['ArrowLeft', 'ArrowRight'].includes(event.key)) return moveInside(item, event)
     if (event.target !== item) return
     if (!item.message) return arrowKeys(event, [...items.children])
+    const tool = messageTools.find(({ key }) => key === event.key)
     if (event.key === 'Enter') menu(event.target.message, event)
-    else if (event.key === ' ') select(item.message)
+    else if (event.key === ' ') pick(item.message)
     else if (event.key === 'r' && !event.ctrlKey && !event.metaKey) list.tell('reply', event.target.message)
-    else if (event.key === 't' && !event.ctrlKey && !event.metaKey) threadButtonOf(item)?.click()
+    else if (tool && !event.ctrlKey && !event.metaKey) buttonOf(item, tool)?.click()
     else return arrowKeys(event, [...items.children])
     event.preventDefault()
   })
 }
 
-const threadButtonOf = item => item.querySelector('[data-do=thread]:not([hidden])')
+const buttonOf = (item, tool) => item.querySelector(`[data-do=${tool.name}]:not([hidden])`)
 
 const messageOf = event => event.target.closest('roost-message')?.message
 

@@ -1,18 +1,18 @@
-import { arrange, element, icon, parts, write } from '../../base/dom.js'
+import { arrange, element, icon, iconButton, parts, write } from '../../base/dom.js'
 import { explain } from '../../base/errors.js'
 import { t } from '../../base/language.js'
 import { copy } from '../../base/markup.js'
-import { loaded, withModule } from '../../base/on-demand.js'
+import { withModule } from '../../base/on-demand.js'
 import { roost } from '../../base/roost.js'
 import { foldedLength } from '../../base/text/fold.js'
 import { isEmoji } from '../../base/text/parse.js'
 import { richText } from '../../base/text/rich-text.js'
-import { isReminder, savedIn } from '../../base/text/saved-note.js'
 import { bareNameOf, isText, nameOf, summary, textOf, wordsReady } from '../../base/text/summary.js'
 import { clock, day, exact, sameDay, toTheSecond } from '../../base/text/time.js'
 import { drawThumbnail } from '../attachments/message-file.js'
 import { hueOf } from '../people/avatar.js'
 import { writeName } from '../people/people.js'
+import { messageMarks, messageParts, messageTexts, messageTools } from '../slots.js'
 
 const TOGETHER_MS = 5 * 60_000
 const LONG = 2000
@@ -49,11 +49,8 @@ export class ChatMessage extends HTMLElement {
     const names = place.names(message).join('\n')
     this.#parts ??= this.#build()
     this.#offerStop(message.streaming && canSend)
-    this.#parts.thread.hidden = isInThread || !canSend || !message.seq || message.deleted
-    this.#drawOnDemand('poll', 'features/polls/poll.js', place.chat, message)
-    this.#drawOnDemand('call', 'features/calls/line.js', place.chat, message)
-    this.#drawOnDemand('buttons', 'features/programs/buttons.js', place.chat, message)
-    this.#drawOnDemand('preview', 'features/previews/card.js', place.chat, message)
+    for (const tool of messageTools) this.#parts[tool.name].hidden = !tool.isOffered(message, place.chat)
+    for (const part of messageParts) this.#drawOnDemand(part, place.chat, message)
     const isSame = drawn.message === message && drawn.names === names && drawn.date === date
     if (isSame && drawn.before === before && drawn.unread === unread) return
     this.#drawn = { message, before, unread, names, date, isInThread, isRoot: message.seq === place.chat.rootSeq }
@@ -64,7 +61,6 @@ export class ChatMessage extends HTMLElement {
     this.#parts.day.hidden = !newDay
     if (newDay) write(this.#parts.day, day(message.sentAt, roost.now()))
     this.#parts.unread.hidden = !unread
-    this.#parts.reminder.hidden = message.deleted || !isReminder(message, place.chat.conversation)
     this.classList.toggle('mine', message.mine)
     this.#parts.bubble.part.toggle('mine', message.mine)
     this.classList.toggle('mentions-me', message.mentionsMe)
@@ -81,7 +77,7 @@ export class ChatMessage extends HTMLElement {
       writeName(this.#parts.sender, senderOf(message), message.sender)
       this.#parts.sender.style.setProperty('--hue', hueOf(message.sender.id))
     }
-    if (!isSame) this.#drawMessage(message, drawn, names)
+    if (!isSame) this.#drawMessage(message, drawn, names, place.chat)
   }
 
   get message() { return this.#drawn.message }
@@ -91,6 +87,16 @@ export class ChatMessage extends HTMLElement {
     this.tabIndex = -1
     this.append(copy('message'))
     this.querySelector('.bubble').before(this.#spokenSender)
+    for (const { name, isAboveText } of messageParts) {
+      const place = element('div', { hidden: true })
+      place.dataset.part = name
+      this.querySelector(isAboveText ? '.body' : '.meta').before(place)
+    }
+    for (const { name, label } of messageTools) {
+      const button = iconButton(name, name, label(), { title: label(), tabIndex: -1 })
+      button.dataset.do = name
+      this.querySelector('[data-do=menu]').before(button)
+    }
     return parts(this)
   }
 
@@ -102,13 +108,13 @@ export class ChatMessage extends HTMLElement {
   }
 
   /** A part whose code is loaded with the first message that has one. The calls keep their order while they wait. */
-  #drawOnDemand(name, module, chat, message) {
+  #drawOnDemand({ name, module }, chat, message) {
     const part = this.#parts[name]
     if (message[name] || !part.hidden) withModule(module, ({ draw }) => draw(part, chat, message))
     part.hidden = !message[name]
   }
 
-  #drawMessage(message, drawn, names) {
+  #drawMessage(message, drawn, names, chat) {
     if (message.streaming) this.#limit = Infinity
     this.ariaBusy = message.streaming || null
     this.classList.toggle('interrupted', message.interrupted)
@@ -127,23 +133,21 @@ export class ChatMessage extends HTMLElement {
     this.#parts.time.title = exact(message.sentAt)
     this.#parts.timer.toggleAttribute('hidden', !message.expiresAt)
     this.#drawState(message)
-    loaded.get('features/later/marks.js')?.drawMarks(this)
     this.#drawReactions(message)
-    // An application's own client may show replies among the messages, and then no thread shows them again.
-    if (roost.hasThreads !== false && (message.replies || message.thread || drawn.message?.replies)) {
-      withModule('features/threads/marks.js', ({ drawMarks }) => drawMarks(this, this.message, this.#drawn.isInThread))
-    }
+    for (const drawMark of messageMarks) drawMark(this, chat, drawn.message)
   }
 
   #drawText(message, names) {
     const { text } = this.#parts
     const readable = isText(message) && !message.deleted
-    this.classList.toggle('note', !readable && !message.call)
-    const isAlone = this.#parts.quote.hidden && !message.attachments[0] && !message.streaming && !message.poll
+    const shownParts = messageParts.filter(({ name }) => message[name])
+    this.classList.toggle('note', !readable && !shownParts.some(part => part.replacesText))
+    const isAlone = this.#parts.quote.hidden && !message.attachments[0] && !message.streaming &&
+      !shownParts.some(part => part.hasTextAsTitle)
     this.classList.toggle('emoji', readable && isAlone && isEmoji(message.text))
     if (!readable) return write(text, summary(message))
     const limit = this.#drawn.isRoot && this.#limit === LONG ? foldedLength(message.text) : this.#limit
-    if (savedIn(message)) return drawSaved(text, message)
+    if (messageTexts.some(draw => draw(text, message))) return
     if (message.type !== 'markdown') return drawPlain(text, message, names, limit)
     // The parser answers later, so it gets an element of its own, which leaves the page with a deleted message.
     const view = text.querySelector('roost-markdown') ?? element('roost-markdown')
@@ -193,13 +197,6 @@ export class ChatMessage extends HTMLElement {
       write(chip, count > 1 ? `${emoji} ${count}` : emoji)
     })
   }
-}
-
-/** The note shows its link until the code for saved messages has loaded, by when it may have been deleted. */
-function drawSaved(root, message) {
-  const place = element('span', {}, richText(message.text))
-  root.replaceChildren(place)
-  withModule('features/later/saved/card.js', ({ draw }) => draw(place, message))
 }
 
 function drawPlain(root, message, names, limit) {

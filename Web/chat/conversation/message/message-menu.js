@@ -1,22 +1,22 @@
 import { element, write } from '../../base/dom.js'
 import { attempt } from '../../base/errors.js'
 import { t } from '../../base/language.js'
-import { loaded, show } from '../../base/on-demand.js'
-import { roost } from '../../base/roost.js'
+import { show } from '../../base/on-demand.js'
 import { linkTo, routeOf } from '../../base/route.js'
 import { sameEmoji } from '../../base/text/parse.js'
-import { isFixedPoll, isText, kindOf, leads, mayRestrict, nameOf, summary } from '../../base/text/summary.js'
+import { hasFixedText, isText, kindOf, leads, mayRestrict, nameOf, summary } from '../../base/text/summary.js'
 import { ask } from '../../base/ui/ask.js'
 import { copyText } from '../../base/ui/clipboard.js'
 import { openMenu } from '../../base/ui/menu.js'
 import { closeWith } from '../close-with.js'
 import { current, isInMain } from '../gone.js'
-import { mayWriteTo } from '../rights.js'
+import { messageMenu, messageOriginals } from '../slots.js'
 import { FAVOURITES, react } from './reacting.js'
 
 /** All that one may do to a message: reactions first, the rest by how often it is wanted. */
-export function messageMenu(chat, message, place, actions) {
-  const menu = openMenu(labelOf(message), entries(chat, message, place, actions), place)
+export function openMessageMenu(list, message, place) {
+  const { chat } = list
+  const menu = openMenu(labelOf(message), entries(list, message, place), place)
   if (!message.deleted) closeWith(chat, message, menu)
   menu.addEventListener('close', chat.on('change', () => {
     write(menu.firstChild, menu.ariaLabel = labelOf(current(chat, message)))
@@ -26,11 +26,15 @@ export function messageMenu(chat, message, place, actions) {
 
 const labelOf = message => `\u2068${nameOf(message.sender)}\u2069: ${summary(message)}`
 
-function entries(chat, message, place, { reply, openThread, edit, select }) {
-  const { text } = loaded.get('features/later/marks.js')?.contentToCopy(message) ?? message
+function entries(list, message, place) {
+  const { chat } = list
+  const reply = () => list.tell('reply', message)
+  const edit = () => list.tell('edit', message)
+  const { text } = messageOriginals.map(({ toCopy }) => toCopy(message)).find(Boolean) ?? message
   const copy = text && !message.call && ['copy', t('Copy text'), () => copyText(text)]
   const voice = message.attachments.find(file => kindOf(file) === 'voice')
-  const download = voice && ['download', t('Download'), () => show('conversation/attachments/viewer.js', voice, chat, message)]
+  const download = voice &&
+    ['download', t('Download'), () => show('conversation/attachments/viewer.js', voice, chat, message)]
   if (message.seq === null) {
     const { canSend } = chat.conversation
     const mayRetry = message.error && message.error.code !== 'too_large'
@@ -46,33 +50,28 @@ function entries(chat, message, place, { reply, openThread, edit, select }) {
   const { role, type, silencedUntil } = chat.conversation
   const there = !message.deleted
   const isWhole = there && !message.streaming
-  const isSaved = loaded.get('features/later/marks.js')?.isSaved(message)
-  const maySave = there && !routeOf().isFixed && mayWriteTo(roost.me)
+  const added = slot => slot.flatMap(entriesOf => entriesOf(message, chat, list))
   // Of a large group only some members are known: for the others the server decides.
   const sender = chat.members.find(({ id }) => id === message.sender.id) ?? { ...message.sender, role: 'member' }
   return [
     there && !silencedUntil && reactions(chat, message, place),
     there && chat.conversation.canSend && ['reply', t('Reply'), reply],
-    there && chat.conversation.canSend && !chat.rootSeq && roost.hasThreads !== false &&
-      ['thread', t('Reply in thread'), openThread],
-    isWhole && !message.call && !routeOf().isFixed && ['forward', t('Forward'), () => show('conversation/dialogs/forward.js', chat, message)],
-    maySave && type !== 'self' &&
-      ['save', isSaved ? t('Remove from Later') : t('Save for later'), () => show('features/later/saved/save.js', message, !isSaved)],
-    maySave && ['bell', t('Remind me'), () => show('features/later/scheduled/remind.js', message)],
-    ...(message.poll && loaded.get('features/polls/poll.js')?.menuEntries(chat, message)) ?? [],
+    ...added(messageMenu.afterReply),
+    isWhole && !message.call && !routeOf().isFixed &&
+      ['forward', t('Forward'), () => show('conversation/dialogs/forward.js', chat, message)],
+    ...added(messageMenu.afterForward),
+    ...added(messageMenu.content),
     copy, download,
-    there && ['sent', t('Select'), select],
+    ...added(messageMenu.afterCopy),
     there && ['link', t('Copy link'), () => copyText(linkTo(message))],
-    isWhole && message.mine && isText(message) && !isFixedPoll(message) && chat.conversation.canSend &&
+    isWhole && message.mine && isText(message) && !hasFixedText(message) && chat.conversation.canSend &&
       ['edit', t('Edit'), edit],
-    message.mine && message.preview && chat.conversation.canSend &&
-      ['close', t('Remove the preview'), () => attempt(chat.edit(message, message.content, { preview: null }))],
-    there && !silencedUntil &&
-      ['pin', message.pinned ? t('Unpin') : t('Pin'), () => attempt(chat.pin(message, !message.pinned))],
-    there && message.reactions.length > 0 && ['smile', t('Reactions'), () => show('conversation/dialogs/reactions.js', chat, message)],
+    ...added(messageMenu.afterEdit),
+    there && message.reactions.length > 0 &&
+      ['smile', t('Reactions'), () => show('conversation/dialogs/reactions.js', chat, message)],
     there && message.mine && type !== 'self' && isInMain(message) &&
       ['read', t('Read by'), () => show('conversation/dialogs/receipts.js', chat, message)],
-    there && !message.mine && ['report', t('Report'), () => show('features/reports/report.js', message)],
+    ...added(messageMenu.moderation),
     !message.mine && mayRestrict(chat.conversation, sender) &&
       ['block', t('Silence or ban'), () => show('conversation/groups/restrict.js', chat, sender)],
     role && ['delete', t('Delete'), () => remove(chat, message, there && (message.mine || leads(chat.conversation)))],

@@ -6,10 +6,10 @@ import { routeOf, threadOf } from '../../base/route.js'
 import { fromStartOfLine, nearMatch, withoutSigns } from '../../base/text/excerpt.js'
 import { handleOf, howMany, lastWords, speaker, summary, wordsReady } from '../../base/text/summary.js'
 import { brief } from '../../base/text/time.js'
-import { writeLine } from '../../shell/sidebar/conversation-row.js'
 import { faceOf } from '../groups/invitation.js'
 import { writeName } from '../people/people.js'
 import { mayWriteTo } from '../rights.js'
+import { writeLine } from '../rows.js'
 import { addressFor } from '../unstarted-chat.js'
 
 /**
@@ -30,7 +30,8 @@ export const personRow = person => ({
 
 /** @param {import('/client.js').Listing} group @returns {Row} */
 export const openGroupRow = group =>
-  ({ who: faceOf(group), words: [howMany(group.memberCount)], open: route => show('conversation/groups/join.js', route, group) })
+  ({ who: faceOf(group), words: [howMany(group.memberCount)], open: route =>
+    show('conversation/groups/join.js', route, group) })
 
 // A row is drawn only once, so the code for its words loads while the node is asked for the messages.
 wordsReady({ type: 'markdown' })

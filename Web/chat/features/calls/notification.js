@@ -1,12 +1,14 @@
 import { t } from '../../base/language.js'
 import { roost } from '../../base/roost.js'
-import { inTurn, isOn } from '../../shell/notifications/notifications.js'
 
 /** The call and state that the notification was last brought in line with. */
 let known = ''
 
-/** Notifies of a ring while the user looks elsewhere, and takes that back. `worker.js` does the same for a push. */
-export function notifyOfRing() {
+/**
+ * Notifies of a ring while the user looks elsewhere, and takes that back. `worker.js` does the same for a push.
+ * @param {import('../../conversation/slots.js').Page['notifications']} notifications
+ */
+export function notifyOfRing({ isOn, inTurn }) {
   const { call } = roost
   const state = `${call?.id} ${call?.state} ${call?.peer.name}`
   if (!call || state === known || !isOn()) return

@@ -15,7 +15,8 @@ const BEGINNING = 1
 
 /**
  * Asks for a day, and shows its first message.
- * @param {import('../../conversation/list/message-list.js').MessageList} list @param {number} [shownTime] the date that the field offers
+ * @param {import('../../conversation/list/message-list.js').MessageList} list
+ * @param {number} [shownTime] the date that the field offers
  */
 export function show(list, shownTime = roost.now()) {
   /** @type {import('/client.js').Chat} */

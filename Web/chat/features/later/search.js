@@ -7,7 +7,7 @@ import { later } from './state.js'
  * @param {string} words @param {import('/client.js').SearchOptions} options
  * @returns {import('/client.js').Found[]}
  */
-export function findSaved(words, options) {
+export function find(words, options) {
   const { conversationId } = options
   if (conversationId ? roost.conversations().get(conversationId)?.type !== 'self' : !words) return []
   const state = later()
@@ -17,3 +17,6 @@ export function findSaved(words, options) {
     .filter(original => isFound(original, comments.get(keyOf(original)) ?? '', words, options))
     .map(original => original.type === 'text' ? { ...original, excerpt: excerptOf(original.text, words) } : original)
 }
+
+/** @param {() => void} listener is called when the copies change */
+export const follow = listener => later().follow(listener)

@@ -6,7 +6,7 @@ import { admission } from '../../conversation/groups/invitation.js'
 
 /**
  * Adds the team's bar and the notice of a reset link to the built-in chat. Their code loads only when they are needed.
- * @param {import('../../element.js').RoostChat} chat
+ * @param {HTMLElement} chat
  */
 export function showTeam(chat) {
   let { me } = roost
@@ -18,7 +18,7 @@ export function showTeam(chat) {
     hasBar ||= currentTeam() !== null
     if (hasBar) drawWith('features/team/bar.js')
     hasNotice ||= Boolean(me?.resetLink)
-    if (hasNotice) drawWith('shell/settings/reset-notice.js')
+    if (hasNotice) drawWith('features/team/reset-notice.js')
   }
   followTeam(draw)
   const reload = keepCurrent('team', loadTeam, document)

@@ -9,8 +9,8 @@ import { roost } from '../../base/roost.js'
 import { addressOf, routeOf } from '../../base/route.js'
 import { speaker, summary, titleOf, wordsReady } from '../../base/text/summary.js'
 import { openDialog } from '../../base/ui/dialog.js'
+import { writeLine } from '../../conversation/rows.js'
 import { showInstead } from '../../conversation/search/other-list.js'
-import { writeLine } from '../../shell/sidebar/conversation-row.js'
 import { drawReplies, replyParts } from './marks.js'
 
 /** @typedef {import('/client.js').FollowedThread} FollowedThread */

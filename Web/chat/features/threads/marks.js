@@ -41,7 +41,8 @@ export const replyParts = () =>
 export function drawReplies(line, { users, count, lastAt }) {
   const [faces, number, time] = line.children
   arrange(faces, users.slice(0, FACES), () => element('roost-avatar'),
-    (/** @type {import('../../conversation/people/avatar.js').UserAvatar} */ face, /** @type {unknown} */ user) => face.show(user))
+    (/** @type {import('../../conversation/people/avatar.js').UserAvatar} */ face, /** @type {unknown} */ user) =>
+      face.show(user))
   write(number, t('{count} replies', { count }))
   write(time, t('Last reply {time}', { time: when(lastAt, roost.now()) }))
   time.setAttribute('title', exact(lastAt))

@@ -9,12 +9,13 @@ import { linkBox } from '../../conversation/groups/link-box.js'
 import { isClosedToNewcomers, offersSignUp, whoInvitesNewcomers } from '../../conversation/groups/sign-up-offer.js'
 import { personRow } from '../../conversation/people/people.js'
 import { mayAddTo } from '../../conversation/rights.js'
+import { signUpDialog } from '../../conversation/slots.js'
 import { placeholderOf } from '../../conversation/unstarted-chat.js'
 
 /** Brings people in: into a group to which one may add them, or into a chat with oneself. */
 export async function show() {
   const [maySignUp, isClosed] = await Promise.all([offersSignUp(), isClosedToNewcomers()])
-  const toTeam = maySignUp ? wideButton('link', t('Invite to the team'), () => showDialog('features/team/invites.js'))
+  const toTeam = maySignUp ? wideButton('link', t('Invite to the team'), () => showDialog(signUpDialog.module))
     : isClosed ? whoInvitesNewcomers() : ''
   // People who have an account find the user by the search, so this link is only for those who can sign up.
   const toChat = isClosed ? [] : [

@@ -4,6 +4,7 @@ import * as notifications from './notifications.js'
 import { roost } from '../../base/roost.js'
 import { own } from '../../base/storage.js'
 import { currentTeam, followTeam } from '../../base/team.js'
+import { pageTitles } from '../../conversation/slots.js'
 
 /** The messages whose notifications are being prepared, which may take a call to a node. */
 const preparing = new Set()
@@ -34,8 +35,6 @@ export function callAttention(chat) {
   otherTabs.onmessage = () => withModule('conversation/sound.js', sound => sound.soundForOtherTab())
   roost.subscribe(drawTitle)
   followTeam(drawTitle)
-  roost.subscribe(({ call }) => call &&
-    import('../../features/calls/notification.js').then(({ notifyOfRing }) => notifyOfRing()).catch(() => {}))
   roost.on('gone', ({ conversationId, from, to }) => takeBack(conversationId, from, to))
   roost.on('edited', ({ conversationId, seq, done }) => {
     // Another tab has just shown the notification of a streamed message when this one hears of its end.
@@ -48,8 +47,7 @@ export function callAttention(chat) {
 export const isAway = () => document.hidden || !document.hasFocus()
 
 function drawTitle() {
-  const { call } = roost
-  document.title = call?.state === 'ringing' ? `📞 ${call.peer.name}` : count + (currentTeam()?.name ?? 'Roost')
+  document.title = pageTitles.map(titleOf => titleOf()).find(Boolean) || count + (currentTeam()?.name ?? 'Roost')
 }
 
 function tellOf(message, conversation, { open, thread }) {

@@ -7,7 +7,8 @@ import { isInstallable, isTouchScreen } from './installable.js'
  */
 export async function startAsApp(chat) {
   const offer = () => !isFirstVisit && isTouchScreen() && isInstallable() &&
-    withModule('shell/phone/install.js', (/** @type {typeof import('./install.js')} */ module) => module.offerInstall(chat))
+    withModule('shell/phone/install.js', (/** @type {typeof import('./install.js')} */ module) =>
+      module.offerInstall(chat))
   offer()
   addEventListener('beforeinstallprompt', offer)
   const shared = await globalThis.caches?.match('shared')

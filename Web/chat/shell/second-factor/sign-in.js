@@ -6,7 +6,9 @@ import { insteadOfSignIn, showStep, step, wayOut } from '../../base/ui/step.js'
 import { codeField, enrol } from './enrol.js'
 
 const styled = new Promise(resolve => document.head.append(
-  element('link', { rel: 'stylesheet', href: `${FILES}shell/second-factor/second-factor.css`, onload: resolve, onerror: resolve })))
+  element('link', {
+    rel: 'stylesheet', href: `${FILES}shell/second-factor/second-factor.css`, onload: resolve, onerror: resolve,
+  })))
 
 /**
  * Asks for the code after the right password.

@@ -5,8 +5,10 @@ import { show as showDialog } from '../../base/on-demand.js'
 import { roost } from '../../base/roost.js'
 import { field, form, option, section } from '../../base/ui/dialog.js'
 import { note, noteAfterReload } from '../../base/ui/notes.js'
+import { ResetLinks } from '../../conversation/dialogs/reset-links.js'
 import { forgetAccount } from '../../conversation/forget-account.js'
 import { admission } from '../../conversation/groups/invitation.js'
+import { accountSections } from '../../conversation/slots.js'
 import { isSoundOn, switchSound } from '../../conversation/sound.js'
 import { askForPermission, isOn, subscribe, turnOff, unsubscribe } from '../notifications/notifications.js'
 import { installButton } from '../phone/install.js'
@@ -14,7 +16,6 @@ import { codeField } from '../second-factor/enrol.js'
 import { SHORTEST_PASSWORD } from '../sign-in/sign-in.js'
 import { expectSession } from '../sign-in/thrown-out.js'
 import { mayDropUnsent } from '../unsent/question.js'
-import { ResetLinks } from './reset-links.js'
 
 /** @typedef {Record<string, string>} Values */
 
@@ -31,7 +32,7 @@ export function show() {
   resetLinks.hidden = !roost.me?.resetLinks.length
   showDialog('shell/dialogs/settings.js',
     section(t('Notifications'), () => element('div', {}, notifications(), sound())),
-    section(t('Agents'), () => showDialog('features/programs/agents.js')),
+    ...accountSections.map(({ title, module }) => section(title(), () => showDialog(module))),
     ...isLocal ? [change, factor, section(t('Delete account'), deletion)] : [],
     resetLinks, installButton(),
     element('button', { type: 'button', onclick: () => leave(t('Sign out anyway'), logout) }, t('Sign out')))

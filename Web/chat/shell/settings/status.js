@@ -12,7 +12,8 @@ const HOUR = 3600
 export function editStatus() {
   const status = roost.me?.status
   const emoji = element('button', { type: 'button', ariaLabel: t('Emoji'), ariaHasPopup: 'dialog', onclick() {
-    show('conversation/dialogs/emoji-picker.js', emoji.getBoundingClientRect(), (/** @type {string} */ chosen) => emoji.replaceChildren(chosen))
+    show('conversation/dialogs/emoji-picker.js', emoji.getBoundingClientRect(), (/** @type {string} */ chosen) =>
+      emoji.replaceChildren(chosen))
   } }, status?.emoji ?? '💬')
   const text = field(t('What others see beside your name'), { value: status?.text ?? '', maxLength: 100 })
   const kept = status?.until ? { kept: when(status.until, roost.now()) } : {}

@@ -1,14 +1,15 @@
-import { element, icon, parts, write } from '../../base/dom.js'
+import { parts, write } from '../../base/dom.js'
 import { t } from '../../base/language.js'
 import { copy } from '../../base/markup.js'
-import { withModule } from '../../base/on-demand.js'
 import { roost } from '../../base/roost.js'
 import { addressOf } from '../../base/route.js'
-import { isGroup, lastWords, titleOf, typists, wordsReady } from '../../base/text/summary.js'
+import { lastWords, titleOf, typists, wordsReady } from '../../base/text/summary.js'
 import { brief } from '../../base/text/time.js'
 import { draftOf } from '../../conversation/drafts.js'
 import { writeName } from '../../conversation/people/people.js'
-import { drawThreadCount } from '../../features/threads/count.js'
+import {
+  drawCount, drawThreadCount, hasFailure, hasMention, hasNews, isMentionsOnly, writeLine,
+} from '../../conversation/rows.js'
 
 /** One conversation in the list: who, what was said last, and what is unread. */
 export class ConversationRow extends HTMLElement {
@@ -77,46 +78,9 @@ export class ConversationRow extends HTMLElement {
   }
 }
 
-export const hasMention = ({ mentions, threadMentions }) => mentions > 0 || threadMentions > 0
-
-/** Whether a chat has something unread that deserves attention. In a muted chat, only a mention does. */
-export const hasNews = chat => chat.muted ? hasMention(chat) : (chat.badge ?? chat.unread + chat.threadUnread) > 0
-
-/** Whether a scheduled message of this chat was not sent. */
-export const hasFailure = chat => chat.scheduled?.failed > 0
-
-export const isMentionsOnly = chat => isGroup(chat) && (chat.notify ?? roost.me?.notify) === 'mentions'
-
-/** A mention shows as an @ alone, because a number beside it would read as the number of mentions. */
-export function drawCount(badge, count, isMentioned) {
-  badge.hidden = !count && !isMentioned
-  write(badge, isMentioned ? '@' : count > 999 ? '999+' : String(count))
-  badge.classList.toggle('mention', isMentioned)
-  if (!isMentioned) badge.ariaLabel = t('{count} unread', { count })
-  else badge.ariaLabel = count ? t('{count} unread, you are mentioned', { count }) : t('You are mentioned')
-  badge.title = badge.ariaLabel
-}
-
 function draftWords(key) {
   const { text, files } = draftOf(key)
   return text.trim().slice(0, 200) || files.map(({ name }) => `📎 ${name}`).join(' ')
-}
-
-/**
- * The line below a row's title. Every second one of `words` is a match. The words decide the direction of the line, not
- * the name: otherwise their beginning is what gets cut off.
- * @param {any} line
- * @param {{ by?: string, words: string[], isReply?: boolean, about?: import('../../base/text/saved-note.js').Place | null }} content
- */
-export function writeLine(line, { by = '', words, isReply = false, about = null }) {
-  const drawing = JSON.stringify([by, words, isReply, about])
-  if (drawing === line.drawing) return
-  line.drawing = drawing
-  line.replaceChildren(isReply ? icon('thread', t('In a thread')) : '', element('bdi', {}, by), by && ': ',
-    ...words.map((text, index) => index % 2 ? element('mark', {}, text) : text))
-  const { lastChild } = line
-  // If the line has been rewritten meanwhile, this node has no parent, and nothing is added.
-  if (about) withModule('features/later/saved/line.js', ({ SavedWords }) => lastChild.after(new SavedWords(about)))
 }
 
 customElements.define('roost-conversation', ConversationRow)

@@ -2,6 +2,7 @@ import { Follower, arrange, element, write } from '../../base/dom.js'
 import { explain } from '../../base/errors.js'
 import { t } from '../../base/language.js'
 import { onNewDay } from '../../base/new-day.js'
+import { loaded, withModule } from '../../base/on-demand.js'
 import { roost } from '../../base/roost.js'
 import { routeOf } from '../../base/route.js'
 import { arrowKeys } from '../../base/ui/arrow-keys.js'
@@ -10,8 +11,7 @@ import { Hits } from '../../conversation/search/hits.js'
 import { findChats, interpret, loadedChats } from '../../conversation/search/operators.js'
 import { parseQuery } from '../../conversation/search/query.js'
 import { chatRow, emptyRow, fill, messageRow, openGroupRow, personRow } from '../../conversation/search/result-rows.js'
-import { findSaved } from '../../features/later/search.js'
-import { later } from '../../features/later/state.js'
+import { searchSources } from '../../conversation/slots.js'
 
 const PAUSE_MS = 200
 const NOBODY = { people: [], more: '' }
@@ -27,7 +27,7 @@ export class SearchResults extends Follower {
     chats: section(t('Chats'), chatRow),
     people: section(t('People'), personRow),
     groups: section(t('Open groups'), openGroupRow),
-    saved: section(t('Later'), messageRow),
+    ...Object.fromEntries(searchSources.map(({ title, module }) => [module, section(title(), messageRow)])),
     messages: section(t('Messages'), messageRow),
   }
   #suggestions = element('div', { className: 'suggestions', role: 'group', ariaLabel: t('Narrow the search') })
@@ -67,7 +67,14 @@ export class SearchResults extends Follower {
     }
     this.#more.addEventListener('click', () => this.#hits.loadMore())
     this.untilRemoved(roost.conversations().on('change', () => this.#text && this.#draw()), () => this.#forget())
-    this.untilRemoved(onNewDay(() => this.#text && this.#draw()), later().follow(() => this.#text && this.#draw()))
+    const redraw = () => this.#text && this.#draw()
+    this.untilRemoved(onNewDay(redraw))
+    for (const { module } of searchSources) {
+      withModule(module, ({ follow }) => {
+        if (this.isConnected) this.untilRemoved(follow(redraw))
+        redraw()
+      })
+    }
     if (this.#field.value) this.#search()
   }
 
@@ -96,7 +103,8 @@ export class SearchResults extends Follower {
     if (!this.#text || !this.#name) return shown?.click()
     if (!loadedChats(this.#name).length || roost.conversations().hasMore) await this.#namesFound
     const best = this.#buttons.find(button => button.matches('.result'))
-    const isMessage = [this.#sections.saved, this.#sections.messages].some(({ root }) => root.contains(best ?? null))
+    const { chats, people, groups } = this.#sections
+    const isMessage = ![chats, people, groups].some(({ root }) => root.contains(best ?? null))
     if (text === this.#field.value && (shown || !isMessage)) best?.click()
   }
 
@@ -177,9 +185,13 @@ export class SearchResults extends Follower {
     const people = found.people.filter(({ id }) => !known.has(id))
     // Messages wait for the people, who would push them aside under the user's finger.
     const isAnswered = this.#people !== null && this.#hits.isAnswered
-    const saved = isAnswered && this.#query ? findSaved(this.#query.words, this.#query.options) : []
-    const messages = isAnswered ? this.#hits.messages.filter(({ id }) => !saved.some(each => each.id === id)) : []
-    const isEmpty = !chats.length && !people.length && !groups.length && !saved.length && !messages.length
+    const local = searchSources.flatMap(({ module }) => {
+      const own = isAnswered && this.#query && loaded.get(module)?.find(this.#query.words, this.#query.options) || []
+      this.#sections[module].show(own)
+      return own
+    })
+    const messages = isAnswered ? this.#hits.messages.filter(({ id }) => !local.some(each => each.id === id)) : []
+    const isEmpty = !chats.length && !people.length && !groups.length && !local.length && !messages.length
     this.#sections.chats.show(chats)
     this.#sections.people.show(people)
     this.#sections.groups.show(groups)
@@ -187,7 +199,6 @@ export class SearchResults extends Follower {
     write(this.#morePeople, found.more)
     if (this.#moreGroups) this.#sections.groups.root.hidden = false
     write(this.#groupsRemark, this.#moreGroups)
-    this.#sections.saved.show(saved)
     this.#sections.messages.show(messages)
     this.#more.hidden = !isAnswered || !this.#hits.hasMore
     write(this.#remark, isAnswered ? remark(this.#hits, isEmpty) : '')

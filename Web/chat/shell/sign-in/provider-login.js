@@ -8,7 +8,7 @@ import { claimStorage } from '../../conversation/forget-account.js'
 import { admission, refusedInvites } from '../../conversation/groups/invitation.js'
 import { endReason, hasSignedOut } from './thrown-out.js'
 
-/** @typedef {{ name: string, issuer: string, login?: { label: string } }} Issuer */
+/** @typedef {import('../../conversation/groups/invitation.js').Issuer} Issuer */
 /** @typedef {{ url: string, ticket: string, issuer: string, label: string, isAutomatic: boolean }} Login */
 /** @typedef {Omit<Login, 'url'> & { place: string }} Pending */
 /** @typedef {{ code: string, message?: string }} Failure */

@@ -3,8 +3,8 @@ import { t } from '../../base/language.js'
 import { roost } from '../../base/roost.js'
 import { lastWords, wordsReady } from '../../base/text/summary.js'
 import { followOriginal } from '../../conversation/originals.js'
+import { hasFailure, writeLine } from '../../conversation/rows.js'
 import { INDEXED_AFTER_MS } from '../../conversation/search/search-delay.js'
-import { hasFailure, writeLine } from '../sidebar/conversation-row.js'
 
 /** @typedef {import('/client.js').Conversation} Conversation */
 

@@ -3,7 +3,7 @@ import { t } from '../../base/language.js'
 import { addressOf, routeOf } from '../../base/route.js'
 import { titleOf } from '../../base/text/summary.js'
 import { writeName } from '../../conversation/people/people.js'
-import { drawCount, hasFailure, hasMention } from '../sidebar/conversation-row.js'
+import { drawCount, hasFailure, hasMention } from '../../conversation/rows.js'
 import { WaitingLine } from './waiting-line.js'
 
 /** @typedef {import('/client.js').Conversation} Conversation */

@@ -9,11 +9,12 @@ export const skip = noBrowser || noCluster
 
 /** One node, Ann in a browser, and Bob and Cem as programs. `ann` is a program too: another device of hers. */
 export class Scene {
-  static async start(port, language, settings = {}) {
+  /** `servers` can start another kind of cluster. */
+  static async start(port, language, settings = {}, servers = Cluster) {
     const scene = new Scene()
     const limits = { messages_per_second_user: 0, bytes_per_second_user: 0, calls_per_second_user: 0 }
     const config = { partitions: 2, limits, ...settings }
-    const cluster = scene.cluster = await Cluster.start(port, { nodes: 1, config })
+    const cluster = scene.cluster = await servers.start(port, { nodes: 1, config })
     for (const name of ['ann', 'bob', 'cem']) scene[name] = await scene.join(name)
     scene.page = await Browser.open(cluster.urls[0], language)
     await scene.signIn()

@@ -30,7 +30,10 @@ export class SavedCard extends Follower {
   /** @type {Message | null | undefined} It is null if it is gone, and undefined until a node has answered. */
   #original
 
-  /** @param {import('../../../base/text/saved-note.js').Place} place @param {number} tabIndex The list of messages has its own keys. */
+  /**
+   * @param {import('../../../base/text/saved-note.js').Place} place
+   * @param {number} tabIndex The list of messages has its own keys.
+   */
   constructor(place, tabIndex = -1) {
     super()
     this.#place = place

@@ -71,7 +71,9 @@ export class ScheduledRow extends HTMLElement {
   async #drawText(item) {
     await wordsReady(item)
     this.#text.replaceChildren(item.type === 'text' ? richText(item.text) : summary(item))
-    if (savedIn(item)) withModule('features/later/saved/card.js', (/** @type {any} */ card) => card.draw(this.#text, item, 0))
+    if (savedIn(item)) {
+      withModule('features/later/saved/card.js', (/** @type {any} */ card) => card.draw(this.#text, item, 0))
+    }
   }
 
   async #delete() {

@@ -2,7 +2,7 @@ import { element } from '../../base/dom.js'
 import { t } from '../../base/language.js'
 import { roost } from '../../base/roost.js'
 import { keep, onDevice, own } from '../../base/storage.js'
-import { ResetLinks } from './reset-links.js'
+import { ResetLinks } from '../../conversation/dialogs/reset-links.js'
 
 const DISMISSED = own('roost.reset-link.dismissed')
 
@@ -15,7 +15,7 @@ const keysOfLinks = () => (roost.me?.resetLinks ?? []).map(({ createdAt, used })
 
 /**
  * Tells the user who has made links to reset their password, and tells them again once one is added or used.
- * @param {import('../../element.js').RoostChat} chat
+ * @param {HTMLElement} chat
  */
 export function draw(chat) {
   if (keysOfLinks().every(key => dismissed.split(',').includes(key))) return notice?.remove()

@@ -1,0 +1,37 @@
+import { write } from '../../base/dom.js'
+import { attempt } from '../../base/errors.js'
+import { t } from '../../base/language.js'
+import { roost } from '../../base/roost.js'
+import { leads, lifetime, slowMode } from '../../base/text/summary.js'
+import { when } from '../../base/text/time.js'
+
+/** @typedef {import('/client.js').Conversation} Conversation */
+
+/**
+ * Says around the field which rules apply to writing in a conversation, or why the user cannot write there.
+ * @param {Record<string, any>} parts of the composer @param {Conversation} conversation
+ */
+export function drawNotices(parts, conversation) {
+  const { canSend, blocked, peer, ttl, slowSeconds } = conversation
+  parts.closed.hidden = canSend
+  parts.unblock.hidden = !blocked
+  parts.unblock.onclick = () => peer && attempt(roost.unblock(peer.id))
+  if (!canSend) write(parts.why, whyClosed(conversation))
+  parts.lifetime.parentElement.hidden = !ttl
+  write(parts.lifetime, ttl ? lifetime(ttl) : '')
+  parts.slow.parentElement.hidden = !slowSeconds || !canSend || leads(conversation)
+  write(parts.slow, slowSeconds ? slowMode(slowSeconds) : '')
+}
+
+/** @param {Conversation} conversation */
+function whyClosed({ blocked, peer, role, type, silencedUntil }) {
+  if (peer?.deleted) return t('This account has been deleted.')
+  if (peer?.disabled) return t('This account is disabled.')
+  if (blocked && peer) return t('You have blocked {name}.', { name: peer.name })
+  if (!role) return t('You are not a member of this chat any more.')
+  if (silencedUntil === Infinity) return t('An admin has silenced you. You can still read.')
+  if (silencedUntil) {
+    return t('An admin has silenced you until {time}. You can still read.', { time: when(silencedUntil, roost.now()) })
+  }
+  return type === 'channel' ? t('Only admins write here.') : t('You can read this chat, but not write in it.')
+}
