@@ -14,11 +14,11 @@ export function draw(place, chat) {
   place.drawn = conversation
   const avatar = element('roost-avatar')
   avatar.show(conversation)
+  const addPeople = () => show('conversation/dialogs/details.js', chat, true)
+  const invite = () => show('conversation/groups/invite-links.js', chat)
   const actions = element('div', { className: 'actions', hidden: !mayAddTo(conversation) },
-    element('button', { type: 'button', onclick: () =>
-      show('conversation/dialogs/details.js', chat, true) }, t('Add people')),
-    element('button', { type: 'button', onclick: () =>
-      show('conversation/groups/invite-links.js', chat) }, t('Invite with a link')))
+    element('button', { type: 'button', onclick: addPeople }, t('Add people')),
+    element('button', { type: 'button', onclick: invite }, t('Invite with a link')))
   place.replaceChildren(element('div', { className: 'invitation' }, avatar,
     element('strong', { dir: 'auto' }, titleOf(conversation)),
     element('p', { className: 'description', dir: 'auto' }, conversation.description ?? conversation.peer?.about ?? ''),

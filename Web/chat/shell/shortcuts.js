@@ -34,8 +34,8 @@ export function leadToField(event, frame) {
   if (key === 'Tab' || key.startsWith('Arrow')) pointedAt = null
   const isCommand = (ctrlKey && !altKey) || metaKey
   const isText = event.type === 'paste' || (isCommand ? code === 'KeyV' : /^(.|Dead)$/u.test(key))
-  const shortcuts = target.matches('roost-message') ? [' ', '/', 'r', ...messageTools.map(tool =>
-    tool.key)] : [' ', '/']
+  const messageKeys = ['r', ...messageTools.map(tool => tool.key)]
+  const shortcuts = [' ', '/', ...target.matches('roost-message') ? messageKeys : []]
   if (!isText || isField(target) || isCovered(frame) || (!pointedAt && shortcuts.includes(key))) return false
   if (target.closest('.selecting, .selection-bar')) return false
   const near = frame.contains(target) ? target : pointedAt

@@ -61,7 +61,7 @@ export class MessageComposer extends Follower {
   get chat() { return this.#chat }
 
   /** @returns {HTMLTextAreaElement} */
-  get field() { return this.#parts.input }
+  get textarea() { return this.#parts.input }
 
   /** @returns {HTMLButtonElement} It is disabled while there is nothing to send. */
   get sendButton() { return this.#parts.send }
@@ -117,7 +117,7 @@ export class MessageComposer extends Follower {
   focus() { this.#parts.input.focus() }
 
   reply({ id, seq, expiresAt, sender }) {
-    this.#editor.leave(() => {
+    this.#editor.askToLeave(() => {
       this.#about.editing = null
       keepDraft(this.#chat.id, { replyTo: { id, seq, expiresAt, senderId: sender.id } })
       this.restore()
@@ -135,7 +135,7 @@ export class MessageComposer extends Follower {
   }
 
   #cancel() {
-    this.#editor.leave(() => {
+    this.#editor.askToLeave(() => {
       this.#endAbout()
       this.focus()
     })

@@ -42,13 +42,13 @@ export class MessageEditor {
   /** @returns {Chat} */
   get #chat() { return this.#composer.chat }
 
-  get #text() { return this.#composer.field.value }
+  get #text() { return this.#composer.textarea.value }
 
   /** Follows the edits of other tabs, and holds automatic updates back. Returns the functions that end this. */
   follow() {
     return [
-      listen(window, 'roost-edit', (/** @type {CustomEvent} */ { detail }) => detail === this.#chat?.id &&
-        this.#sync()),
+      listen(window, 'roost-edit', (/** @type {CustomEvent} */ { detail }) =>
+        detail === this.#chat?.id && this.#sync()),
       listen(window, 'roost-update', (/** @type {Event} */ event) => this.#about.editing && event.preventDefault()),
     ]
   }
@@ -66,7 +66,7 @@ export class MessageEditor {
   /** @param {Message} message */
   begin(message) {
     if (message.id === this.#about.editing?.id) this.#composer.focus()
-    else this.leave(() => this.#show(message, message.text))
+    else this.askToLeave(() => this.#show(message, message.text))
   }
 
   /** Edits the user's last message, and scrolls to it if necessary. */
@@ -94,7 +94,7 @@ export class MessageEditor {
    * Asks first if an edit would be lost. Otherwise `next` runs at once, since iOS opens its keyboard only then.
    * @param {() => void} next
    */
-  async leave(next) {
+  async askToLeave(next) {
     const chat = this.#chat
     const isChanged = this.#about.editing && this.#about.editing.text !== this.#text
     if (isChanged && !await ask(t('Discard what you have typed?'), [t('Discard')])) return

@@ -150,7 +150,7 @@ export async function prepareFiles({ files, asFiles }) {
  * @param {string} text @returns {Promise<string>}
  */
 export const withEmoji = text => !/(^|\s):[\w+-]+:/.test(text) ? Promise.resolve(text) : Promise.race([
-  load('conversation/composer/emoji-completion.js').then((/** @type {any} */ module) =>
-    module.withEmoji(text)).catch(() => text),
+  load('conversation/composer/emoji-completion.js')
+    .then((/** @type {any} */ module) => module.withEmoji(text)).catch(() => text),
   new Promise(resolve => setTimeout(resolve, EMOJI_PATIENCE_MS, text)),
 ])

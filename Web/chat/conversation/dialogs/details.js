@@ -95,8 +95,8 @@ export function show(chat, isAdding = false) {
 function showPerson(chat) {
   const { peer, role } = chat.conversation
   // Without a role there is no conversation yet, and nothing to set.
-  showDialog('conversation/dialogs/person.js', (peer ?? roost.me).id, ...(role &&
-    !roost.me.guest ? [disappearing(chat)] : []))
+  showDialog('conversation/dialogs/person.js', (peer ?? roost.me).id,
+    ...(role && !roost.me.guest ? [disappearing(chat)] : []))
 }
 
 /** What members should know before they write. */

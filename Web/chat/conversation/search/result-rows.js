@@ -29,9 +29,11 @@ export const personRow = person => ({
 })
 
 /** @param {import('/client.js').Listing} group @returns {Row} */
-export const openGroupRow = group =>
-  ({ who: faceOf(group), words: [howMany(group.memberCount)], open: route =>
-    show('conversation/groups/join.js', route, group) })
+export const openGroupRow = group => ({
+  who: faceOf(group),
+  words: [howMany(group.memberCount)],
+  open: route => show('conversation/groups/join.js', route, group),
+})
 
 // A row is drawn only once, so the code for its words loads while the node is asked for the messages.
 wordsReady({ type: 'markdown' })

@@ -21,9 +21,9 @@ composerExtensions.push(composer => {
   return {
     /** The code for previews is loaded with the first link that is typed. */
     input() {
-      if (!('preview' in place) && !mayHaveLink(composer.field.value)) return
+      if (!('preview' in place) && !mayHaveLink(composer.textarea.value)) return
       withModule('features/previews/draft-preview.js', (/** @type {typeof import('./draft-preview.js')} */ { draw }) =>
-        draw(place, !composer.isEditing && composer.chat?.id, composer.field))
+        draw(place, !composer.isEditing && composer.chat?.id, composer.textarea))
     },
     draft: () => ({ preview: place.preview }),
   }
