@@ -2,8 +2,8 @@
 
 import process from 'node:process'
 import { createInterface } from 'node:readline'
-import { environment } from '../../Clients/JavaScript/client/environment.js'
-import { Roost } from '../../Clients/JavaScript/client/roost.js'
+import { environment } from '../../Clients/JavaScript/client/base/environment.js'
+import { Roost } from '../../Clients/JavaScript/client/api/roost.js'
 
 const [username, password, conversation, ...nodes] = process.argv.slice(2)
 

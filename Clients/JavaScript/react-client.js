@@ -1,9 +1,9 @@
-import { isReactNative } from './client/environment.js'
-import { RoostError } from './client/errors.js'
-import { indexedDBStore } from './client/indexeddb-store.js'
-import { memoryStore } from './client/memory-store.js'
-import { storeName } from './client/nodes.js'
-import { Roost } from './client/roost.js'
+import { isReactNative } from './client/base/environment.js'
+import { RoostError } from './client/base/errors.js'
+import { indexedDBStore } from './client/store/indexeddb-store.js'
+import { memoryStore } from './client/store/memory-store.js'
+import { storeName } from './client/http/nodes.js'
+import { Roost } from './client/api/roost.js'
 
 /**
  * @typedef {import('./client').RoostOptions} RoostOptions

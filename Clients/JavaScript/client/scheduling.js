@@ -3,10 +3,10 @@
  * @typedef {import('../client').ScheduleChange} ScheduleChange
  *
  * @typedef {object} Parts This module loads on demand, so it is given what it would otherwise import a second time.
- * @property {typeof import('./drafts.js').fieldsOf} fieldsOf
- * @property {typeof import('./previews.js').keptPreview} keptPreview
- * @property {typeof import('./ids.js').newId} newId
- * @property {typeof import('./errors.js').RoostError} RoostError
+ * @property {typeof import('./api/drafts.js').fieldsOf} fieldsOf
+ * @property {typeof import('./state/previews.js').keptPreview} keptPreview
+ * @property {typeof import('./base/ids.js').newId} newId
+ * @property {typeof import('./base/errors.js').RoostError} RoostError
  */
 
 /** @type {Record<string, string[]>} The fields of a send that an option sets, where their names differ. */
@@ -20,7 +20,7 @@ export class Scheduling {
   #core
   #parts
 
-  /** @param {import('./core.js').Core} core @param {Parts} parts */
+  /** @param {import('./core/core.js').Core} core @param {Parts} parts */
   constructor(core, parts) {
     this.#core = core
     this.#parts = parts
@@ -28,7 +28,7 @@ export class Scheduling {
 
   /** @returns {Promise<import('../client').ScheduledMessages>} */
   async list() {
-    /** @type {{ scheduled: import('./wire').ScheduledRecord[], incomplete?: true }} */
+    /** @type {{ scheduled: import('./base/wire').ScheduledRecord[], incomplete?: true }} */
     const { scheduled, incomplete } = await this.#core.http.get('/scheduled')
     return Object.assign(scheduled.map(record => this.#view(record)), incomplete && { incomplete })
   }
@@ -80,7 +80,7 @@ export class Scheduling {
     return { ...fields, attachments: attachments.length ? attachments : undefined }
   }
 
-  /** @param {import('./wire').ScheduledRecord} record @returns {ScheduledMessage} */
+  /** @param {import('./base/wire').ScheduledRecord} record @returns {ScheduledMessage} */
   #view({ id, conversation_id, at, state, error, message: fields }) {
     const { views, state: { me } } = this.#core
     const message = views.message({

@@ -1,8 +1,8 @@
 // The sender's side of streamed answers. It is loaded on demand.
 
-import { decodedLength } from './growing.js'
+import { decodedLength } from './state/growing.js'
 
-/** @typedef {import('./wire').Frame} Frame */
+/** @typedef {import('./base/wire').Frame} Frame */
 
 const GATHER = 25
 const STILL_HERE = 20_000
@@ -95,9 +95,9 @@ export class Writer {
 
 /**
  * Fills a message that has just been accepted, and ends it. Resolves with the fields of its end.
- * @param {import('./core.js').Core} core @param {import('./wire').MessageRecord} message
+ * @param {import('./core/core.js').Core} core @param {import('./base/wire').MessageRecord} message
  * @param {import('../client').Pieces} pieces @param {boolean} stoppable
- * @param {typeof import('./errors.js').RoostError} RoostError
+ * @param {typeof import('./base/errors.js').RoostError} RoostError
  */
 export async function fill(core, { conversation_id, seq, type }, pieces, stoppable, RoostError) {
   const writer = new Writer({ conversation_id, seq }, core.maxFrame, core.environment.now())
@@ -118,7 +118,7 @@ export async function fill(core, { conversation_id, seq, type }, pieces, stoppab
 
 /**
  * Writes pieces until there is a reason to end: none, an `error`, or one for which the message is `lost`.
- * @param {import('./core.js').Core} core @param {Writer} writer
+ * @param {import('./core/core.js').Core} core @param {Writer} writer
  * @param {import('../client').Pieces} pieces @param {boolean} stoppable
  * @returns {Promise<{ error?: unknown, lost?: string }>}
  */

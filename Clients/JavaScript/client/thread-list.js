@@ -1,16 +1,16 @@
 // The list of the threads that the user follows. Like `thread.js`, it is loaded on demand and is given what it needs.
 
-import { mayChangeThreads, repeater } from './repeater.js'
+import { mayChangeThreads, repeater } from './base/repeater.js'
 
 /**
- * @typedef {import('./core.js').Core} Core
- * @typedef {import('./wire').ThreadRecord} ThreadRecord
- * @typedef {import('./wire').MessageRecord} MessageRecord
+ * @typedef {import('./core/core.js').Core} Core
+ * @typedef {import('./base/wire').ThreadRecord} ThreadRecord
+ * @typedef {import('./base/wire').MessageRecord} MessageRecord
  * @typedef {import('../client').FollowedThread} FollowedThread
  *
  * @typedef {object} Parts
- * @property {typeof import('./live.js').Live} Live
- * @property {typeof import('./memo.js').Memo} Memo
+ * @property {typeof import('./api/live.js').Live} Live
+ * @property {typeof import('./base/memo.js').Memo} Memo
  */
 
 const PAGE = 20
@@ -37,7 +37,7 @@ export async function openThreads(core, onlyUnread, lists, { Live, Memo }) {
     #isOpen = true
     /** @type {Promise<unknown>} loads run one after the other */
     #loading = Promise.resolve()
-    /** @type {import('./memo.js').Memo<FollowedThread>} */
+    /** @type {import('./base/memo.js').Memo<FollowedThread>} */
     #items = new Memo()
     #refresh = repeater(core, () => this.#load(false))
 
@@ -116,7 +116,7 @@ export async function openThreads(core, onlyUnread, lists, { Live, Memo }) {
       if (isIncomplete) this.#refresh()
     }
 
-    /** @param {import('./wire').Frame} frame */
+    /** @param {import('./base/wire').Frame} frame */
     #hear = frame => {
       if (frame.op === 'cleared' || frame.op === 'restored') this.#threads = []
       const id = frame.conversation_id ?? frame.conversation?.id ?? frame.operation?.conversation_id

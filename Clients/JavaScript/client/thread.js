@@ -1,24 +1,24 @@
 // An open thread. It is loaded on demand, and is given what it needs of the other modules: where those are bundled
 // into one script, an import would load a second copy.
 
-import { mayChangeThreads, repeater } from './repeater.js'
+import { mayChangeThreads, repeater } from './base/repeater.js'
 
 /**
- * @typedef {import('./core.js').Core} Core
- * @typedef {import('./wire').ThreadRecord} ThreadRecord
+ * @typedef {import('./core/core.js').Core} Core
+ * @typedef {import('./base/wire').ThreadRecord} ThreadRecord
  * @typedef {import('../client').Message} Message
  * @typedef {import('../client').ThreadState} ThreadState
  *
  * @typedef {object} Parts
- * @property {typeof import('./message-list.js').MessageList} MessageList
- * @property {typeof import('./thread-marks.js').markThread} markThread
- * @property {typeof import('./thread-marks.js').forgetMarks} forgetMarks
- * @property {typeof import('./sorted.js').between} between
+ * @property {typeof import('./api/message-list.js').MessageList} MessageList
+ * @property {typeof import('./core/thread-marks.js').markThread} markThread
+ * @property {typeof import('./core/thread-marks.js').forgetMarks} forgetMarks
+ * @property {typeof import('./base/sorted.js').between} between
  */
 
 /**
  * Opens the thread of a message, or gives the one that is open.
- * @param {Core} core @param {import('./chat.js').Chat} chat @param {number} seq @param {number} history
+ * @param {Core} core @param {import('./api/chat.js').Chat} chat @param {number} seq @param {number} history
  * @param {Map<number, any>} open the chat's open threads, by root @param {Parts} parts
  * @returns {Promise<import('../client').Thread>}
  */
@@ -147,7 +147,7 @@ function threadClass({ MessageList, markThread, forgetMarks, between }) {
     /** @param {ThreadRecord} told @param {number} asked */
     #learn(told, asked) {
       const [core, { id, seq }] = [this.#core, this]
-      const given = /** @type {import('./wire').MessageRecord} */ (told.root)
+      const given = /** @type {import('./base/wire').MessageRecord} */ (told.root)
       // A root that the user cannot read is no other message either.
       if (this.hasLostRoot && !told.root.unavailable && given.id !== this.#rootId) return this.end()
       this.#rootId = given.id
@@ -163,7 +163,7 @@ function threadClass({ MessageList, markThread, forgetMarks, between }) {
       this.changed()
     }
 
-    /** @param {import('./wire').Frame} frame */
+    /** @param {import('./base/wire').Frame} frame */
     #hear = frame => {
       const { op, operation, answer } = frame
       const { stale, timelines } = this.#core.state

@@ -1,8 +1,8 @@
 // This module is loaded on demand. It imports nothing, because it would get a second copy beside the bundled client.
 
 /**
- * @typedef {import('./core.js').Core} Core
- * @typedef {typeof import('./errors.js').RoostError} ErrorClass
+ * @typedef {import('./core/core.js').Core} Core
+ * @typedef {typeof import('./base/errors.js').RoostError} ErrorClass
  */
 
 /** Without internet, browsers wait for ever. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { Account } from '../client/account.js'
+import { Account } from '../client/core/account.js'
 
 test('tokens of identity providers keep the store of the same user, and clear that of another', async () => {
   const stored = new Map()

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { ageOf } from '../client/connection.js'
+import { ageOf } from '../client/session/connection.js'
 
 const [NOW, HOUR] = [1_800_000_000_000, 3_600_000]
 

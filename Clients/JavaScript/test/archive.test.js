@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { Archive, storedMessages } from '../client/archive.js'
-import { isShown, newer } from '../client/copies.js'
-import { environment } from '../client/environment.js'
-import { memoryStore } from '../client/memory-store.js'
-import { WriteBuffer } from '../client/write-buffer.js'
+import { Archive, storedMessages } from '../client/store/archive.js'
+import { isShown, newer } from '../client/state/copies.js'
+import { environment } from '../client/base/environment.js'
+import { memoryStore } from '../client/store/memory-store.js'
+import { WriteBuffer } from '../client/store/write-buffer.js'
 
 test('the archive keeps the messages that the answer to a send has overtaken', async () => {
   const buffer = new WriteBuffer(memoryStore(), environment()).forThisUser()

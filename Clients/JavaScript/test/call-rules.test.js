@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { CallMachine } from '../client/calls/call-machine.js'
 import { Signals } from '../client/calls/signals.js'
-import { withMessage } from '../client/conversation-copies.js'
+import { withMessage } from '../client/state/conversation-copies.js'
 import { seeded } from './support/seeded.js'
 
 /** Bob's machine with a clock. Each method returns the actions in short: the op of a frame, or what else is to do. */

@@ -5,8 +5,8 @@ import * as http from 'node:http'
 import * as https from 'node:https'
 import { test } from 'node:test'
 import { Roost } from '../client.js'
-import { causeOf } from '../client/causes.js'
-import { environment } from '../client/environment.js'
+import { causeOf } from '../client/http/causes.js'
+import { environment } from '../client/base/environment.js'
 import { NodeWebSocket } from '../client/node-websocket.js'
 
 const world = () => ({ ...environment(), pause: async () => {}, webSocket: async () => NodeWebSocket })

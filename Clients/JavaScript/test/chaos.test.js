@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
-import { Roost } from '../client/roost.js'
+import { Roost } from '../client/api/roost.js'
 import { until } from './support/clients.js'
 import { FakeCluster } from './support/fake-cluster.js'
 import { seeded } from './support/seeded.js'

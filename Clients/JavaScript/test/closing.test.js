@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { suite, test } from 'node:test'
 import { NodeWebSocket } from '../client/node-websocket.js'
-import { Roost } from '../client/roost.js'
+import { Roost } from '../client/api/roost.js'
 import { until } from './support/clients.js'
 import { FakeCluster } from './support/fake-cluster.js'
 

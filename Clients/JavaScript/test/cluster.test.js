@@ -7,7 +7,7 @@ import { Cutter } from './support/cutter.js'
 suite('with a real cluster', { skip }, () => {
   /** @type {Cluster} */
   let cluster
-  /** @type {import('../client/roost.js').Roost[]} */
+  /** @type {import('../client/api/roost.js').Roost[]} */
   const clients = []
   const join = async (name, options = {}) => {
     const client = await signUp(cluster.urls, name, options)

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { Conversations } from '../client/conversations.js'
-import { People } from '../client/people.js'
-import { State } from '../client/state.js'
-import { Timeline } from '../client/timeline.js'
-import { Views } from '../client/views.js'
+import { Conversations } from '../client/api/conversations.js'
+import { People } from '../client/core/people.js'
+import { State } from '../client/state/state.js'
+import { Timeline } from '../client/state/timeline.js'
+import { Views } from '../client/state/views.js'
 import { seeded } from './support/seeded.js'
 
 const USERS = ['ann', 'bob', 'cem']

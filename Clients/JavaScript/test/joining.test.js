@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { File } from 'node:buffer'
 import { after, afterEach, before, suite, test } from 'node:test'
-import { Roost } from '../client/roost.js'
+import { Roost } from '../client/api/roost.js'
 import { until } from './support/clients.js'
 import { Cluster, skip } from './support/cluster.js'
 import { Device } from './support/devices.js'

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
-import { withoutLocation } from '../client/uploads.js'
+import { withoutLocation } from '../client/core/uploads.js'
 import { seeded } from './support/seeded.js'
 
 /** The hashes of results in which exiftool finds the rotation and no location, and which decode to the same pixels. */

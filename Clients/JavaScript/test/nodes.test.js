@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { environment } from '../client/environment.js'
-import { Http } from '../client/http.js'
-import { filePath, Nodes } from '../client/nodes.js'
+import { environment } from '../client/base/environment.js'
+import { Http } from '../client/http/http.js'
+import { filePath, Nodes } from '../client/http/nodes.js'
 
 const nodes = (...urls) => new Nodes(urls, () => 0)
 

@@ -1,8 +1,8 @@
 // Rule 2.13 of docs/internals/sdk-behaviour.md.
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
-import { memoryStore } from '../client/memory-store.js'
-import { Roost } from '../client/roost.js'
+import { memoryStore } from '../client/store/memory-store.js'
+import { Roost } from '../client/api/roost.js'
 import { until } from './support/clients.js'
 import { FakeCluster, FEATURES } from './support/fake-cluster.js'
 import { Locks } from './support/locks.js'

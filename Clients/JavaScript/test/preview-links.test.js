@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { keptPreview, previewLink } from '../client/previews.js'
+import { keptPreview, previewLink } from '../client/state/previews.js'
 
 test('an edit keeps a preview where a node does: with the same link, however it is written', () => {
   const isKept = text => Boolean(keptPreview({ preview: { url: 'https://www.shop.example/tea' } }, text))

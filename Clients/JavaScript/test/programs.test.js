@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { RoostError } from '../client/errors.js'
-import { agentTokensOf, hooksOf } from '../client/programs.js'
+import { RoostError } from '../client/base/errors.js'
+import { agentTokensOf, hooksOf } from '../client/api/programs.js'
 
 /** A node that fails with the given errors in turn, and then succeeds. */
 function scene(...errors) {

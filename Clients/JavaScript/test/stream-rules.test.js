@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
-import { Hearing } from '../client/hearing.js'
-import { memoryStore } from '../client/memory-store.js'
-import { People } from '../client/people.js'
-import { State } from '../client/state.js'
+import { Hearing } from '../client/core/hearing.js'
+import { memoryStore } from '../client/store/memory-store.js'
+import { People } from '../client/core/people.js'
+import { State } from '../client/state/state.js'
 import { Writer } from '../client/streaming.js'
-import { Views } from '../client/views.js'
-import { WriteBuffer } from '../client/write-buffer.js'
+import { Views } from '../client/state/views.js'
+import { WriteBuffer } from '../client/store/write-buffer.js'
 import { vectors } from './support/vectors.js'
 
 const PLACE = { conversation_id: 'c', seq: 1 }

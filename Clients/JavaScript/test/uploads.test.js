@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { suite, test } from 'node:test'
-import { memoryStore } from '../client/memory-store.js'
-import { Roost } from '../client/roost.js'
+import { memoryStore } from '../client/store/memory-store.js'
+import { Roost } from '../client/api/roost.js'
 import { until } from './support/clients.js'
 import { FakeCluster } from './support/fake-cluster.js'
 

@@ -1,5 +1,5 @@
 import { ask } from '../ask.js'
-import { newId } from '../client/ids.js'
+import { newId } from '../client/base/ids.js'
 import { attempt } from '../errors.js'
 import { t } from '../language.js'
 import { keyOf, noteIn } from '../later/entries.js'

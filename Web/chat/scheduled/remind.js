@@ -1,4 +1,4 @@
-import { newId } from '../client/ids.js'
+import { newId } from '../client/base/ids.js'
 import { t } from '../language.js'
 import { later } from '../later/state.js'
 import { roost } from '../roost.js'

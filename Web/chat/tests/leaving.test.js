@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
-import { Roost } from '../../../Clients/JavaScript/client/roost.js'
+import { Roost } from '../../../Clients/JavaScript/client/api/roost.js'
 import { until } from '../../../Clients/JavaScript/test/support/clients.js'
 import { setUpTeam } from '../../../Clients/JavaScript/test/support/teams.js'
 import { barriers, skip as noAxe } from './support/axe.js'

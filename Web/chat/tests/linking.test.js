@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
-import { Roost } from '../../../Clients/JavaScript/client/roost.js'
+import { Roost } from '../../../Clients/JavaScript/client/api/roost.js'
 import { nextCode } from '../../../Clients/JavaScript/test/support/teams.js'
 import { barriers, skip as noAxe } from './support/axe.js'
 import { Browser, Key, PHONE } from './support/browser.js'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
-import { Roost } from '../../../Clients/JavaScript/client/roost.js'
+import { Roost } from '../../../Clients/JavaScript/client/api/roost.js'
 import { signUp, until } from '../../../Clients/JavaScript/test/support/clients.js'
 import { Cluster } from '../../../Clients/JavaScript/test/support/cluster.js'
 import { Browser, Key } from './support/browser.js'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
-import { Roost } from '../../../Clients/JavaScript/client/roost.js'
+import { Roost } from '../../../Clients/JavaScript/client/api/roost.js'
 import { until } from '../../../Clients/JavaScript/test/support/clients.js'
 import { Cluster } from '../../../Clients/JavaScript/test/support/cluster.js'
 import { nextCode, setUpTeam } from '../../../Clients/JavaScript/test/support/teams.js'

@@ -7,7 +7,7 @@ import { Signals } from './signals.js'
  * @typedef {import('./types').CallFrame} CallFrame
  * @typedef {import('./types').CallRecord} CallRecord
  * @typedef {import('./types').Phase} Phase
- * @typedef {import('../wire').Frame} Frame
+ * @typedef {import('../base/wire').Frame} Frame
  * @typedef {import('../../client').CallEnding} Ending
  */
 

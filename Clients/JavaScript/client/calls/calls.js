@@ -1,6 +1,6 @@
 // Loaded on demand. It is given `RoostError`, since the build bundles that class into `client.js`.
 
-import { newId } from '../ids.js'
+import { newId } from '../base/ids.js'
 import { CallMachine } from './call-machine.js'
 import { Capture } from './capture.js'
 import { Peer } from './peer.js'
@@ -33,7 +33,7 @@ export class Calls {
   /** Counts how often the client was closed or signed out, which ends what was being prepared. */
   #closings = 0
 
-  /** @param {import('../core.js').Core} core @param {typeof import('../errors.js').RoostError} RoostError */
+  /** @param {import('../core/core.js').Core} core @param {typeof import('../base/errors.js').RoostError} RoostError */
   constructor(core, RoostError) {
     this.#core = core
     this.#RoostError = RoostError
@@ -51,7 +51,7 @@ export class Calls {
     this.#begin(media, { type: 'start', id: newId(), peerId, video })
   }
 
-  /** @param {import('../wire').Frame} frame anything that the tab hears */
+  /** @param {import('../base/wire').Frame} frame anything that the tab hears */
   hear(frame) {
     switch (frame.op) {
       case 'call': return this.#feed({ type: 'told', frame: /** @type {any} */ (frame), me: this.#core.state.me ?? '' })

@@ -1,5 +1,5 @@
 import type { CallEnding } from '../../client'
-import type { Frame } from '../wire'
+import type { Frame } from '../base/wire'
 
 /** `starting` and `answering` wait for a node. Applications see them as `calling` and `connecting`. */
 export type Phase =

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { newId } from '../../client/ids.js'
+import { newId } from '../../client/base/ids.js'
 import { signUp, until } from '../support/clients.js'
 import { eventually } from '../support/devices.js'
 import { shows, texts } from './shown.js'

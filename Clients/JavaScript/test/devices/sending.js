@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { File } from 'node:buffer'
 import { test } from 'node:test'
-import { newId } from '../../client/ids.js'
+import { newId } from '../../client/base/ids.js'
 import { until } from '../support/clients.js'
 import { Proxy } from '../support/proxy.js'
 import { shows } from './shown.js'

@@ -1,5 +1,5 @@
-import { environment } from '../../client/environment.js'
-import { Roost } from '../../client/roost.js'
+import { environment } from '../../client/base/environment.js'
+import { Roost } from '../../client/api/roost.js'
 
 let count = 0
 

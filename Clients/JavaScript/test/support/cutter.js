@@ -1,4 +1,4 @@
-import { environment } from '../../client/environment.js'
+import { environment } from '../../client/base/environment.js'
 
 /** Breaks a client's socket when `left` more frames have gone through it, in either direction. */
 export class Cutter {

@@ -1,6 +1,6 @@
-import { environment } from '../../client/environment.js'
-import { memoryStore } from '../../client/memory-store.js'
-import { Roost } from '../../client/roost.js'
+import { environment } from '../../client/base/environment.js'
+import { memoryStore } from '../../client/store/memory-store.js'
+import { Roost } from '../../client/api/roost.js'
 import { signUp, until } from './clients.js'
 
 const TABLES = ['account', 'conversations', 'messages', 'outbox', 'people']

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { environment } from '../../client/environment.js'
+import { environment } from '../../client/base/environment.js'
 
 /** What a node names in each `welcome`. */
 export const FEATURES = ['buttons', 'calls', 'changes', 'lean', 'notices', 'polls', 'signals', 'state', 'streams']

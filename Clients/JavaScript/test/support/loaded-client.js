@@ -1,5 +1,5 @@
-import { memoryStore } from '../../client/memory-store.js'
-import { Roost } from '../../client/roost.js'
+import { memoryStore } from '../../client/store/memory-store.js'
+import { Roost } from '../../client/api/roost.js'
 import { FakeCluster } from './fake-cluster.js'
 
 /** A fake cluster whose own work does not grow with its log. A page of history shows no changes. */

@@ -1,6 +1,6 @@
 // Never run: `npm run types` checks by it that what is written has the types that `client.d.ts` declares.
-import { RoostError } from '../../client/errors.js'
-import { Roost } from '../../client/roost.js'
+import { RoostError } from '../../client/base/errors.js'
+import { Roost } from '../../client/api/roost.js'
 
 /** @type {new (options?: import('../../client').RoostOptions) => import('../../client').Roost} */
 export const client = Roost
