@@ -1,6 +1,6 @@
 import { t } from '../../base/language.js'
 import { roost } from '../../base/roost.js'
-import { newId } from '../../client/ids.js'
+import { newId } from '../../client/base/ids.js'
 
 /** @typedef {import('/client.js').NewGroup} NewGroup */
 

@@ -5,7 +5,7 @@ import { linkTo } from '../../../base/route.js'
 import { savedIn } from '../../../base/text/saved-note.js'
 import { ask } from '../../../base/ui/ask.js'
 import { note } from '../../../base/ui/notes.js'
-import { newId } from '../../../client/ids.js'
+import { newId } from '../../../client/base/ids.js'
 import { keyOf, noteIn } from '../entries.js'
 import { later } from '../state.js'
 

@@ -1,7 +1,7 @@
 import { t } from '../../../base/language.js'
 import { roost } from '../../../base/roost.js'
 import { savedIn } from '../../../base/text/saved-note.js'
-import { newId } from '../../../client/ids.js'
+import { newId } from '../../../client/base/ids.js'
 import { noteFor, openNotes } from '../saved/save.js'
 import { later } from '../state.js'
 import { resuming } from './pause.js'
