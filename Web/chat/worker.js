@@ -8,6 +8,11 @@ const FILE_PATIENCE_MS = 6000
 const SILENCE_MS = 3000
 const TURN_PATIENCE_MS = 5000
 const VERSION = /(^|")v\/[\da-f]{12}\//
+/**
+ * The paths of the API and of uploads, at any depth, since other nodes or clusters may have a path below this one. The
+ * scripts in the SDK's folder `api` are not among them.
+ */
+const DATA = /(^|\/)(api\/(?![\w-]+\.js$)|files\/)/
 /** Behind a proxy during an upgrade, only some nodes have a version. */
 const MAX_TRIES = 8
 /** What the media type of each kind of file contains. Only these kinds, and the page, are kept. */
@@ -29,8 +34,7 @@ addEventListener('fetch', event => {
   const { method, url } = event.request
   const { scope } = registration
   if (method === 'POST' && url === `${scope}share`) return event.respondWith(keepShared(event.request))
-  // At any depth, since other nodes or clusters may have a path below this one.
-  const isData = /(^|\/)(api|files)\//.test(url.slice(scope.length))
+  const isData = DATA.test(url.slice(scope.length))
   if (method !== 'GET' || !url.startsWith(scope) || isData) return
   const isPage = event.request.mode === 'navigate'
   // The page is asking whether there is a newer one.

@@ -2,6 +2,9 @@ import { language } from '../base/language.js'
 import { roost } from '../base/roost.js'
 import { FILES, HERE } from '../base/storage.js'
 
+/** The paths of the API and of uploads, as in `worker.js`. */
+const DATA = /(^|\/)(api\/(?![\w-]+\.js$)|files\/)/
+
 /**
  * Keeps what this page is made of on this device, so that it opens without a connection (see `worker.js`). Browsers
  * allow it on pages with TLS and of localhost.
@@ -20,7 +23,7 @@ export async function keepPage() {
   // The first time the worker comes too late to have seen any of it.
   const { active } = await ready()
   const loaded = performance.getEntriesByType('resource').map(({ name }) => name)
-  const files = loaded.filter(url => url.startsWith(HERE) && !/(^|\/)(api|files)\//.test(url.slice(HERE.length)))
+  const files = loaded.filter(url => url.startsWith(HERE) && !DATA.test(url.slice(HERE.length)))
   const page = location.origin + location.pathname
   active?.postMessage({ page, files: [...new Set(files)].filter(url => url !== page) })
 }

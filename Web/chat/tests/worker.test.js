@@ -62,6 +62,15 @@ test("the worker keeps every kind of file, and never a proxy's page in its place
   }
 })
 
+test("the worker keeps the scripts in the SDK's folder `api`, and leaves requests to the API alone", async () => {
+  const { kept, network, get } = startWorker()
+  network.respond = () => fromNode(`${SCOPE}app.js`)
+  // The worker never responds to these.
+  for (const path of ['api/me', 'api/files/a.js', '2/api/me']) get(SCOPE + path)
+  await get(`${SCOPE}client/api/roost.js`)
+  assert.deepEqual([...kept.keys()], [`${SCOPE}client/api/roost.js`])
+})
+
 test("a proxy's page that an earlier worker has kept is replaced", async () => {
   for (const url of urls) {
     const { kept, get } = startWorker()
