@@ -50,6 +50,7 @@ export function showMessenger(frame, route, signal) {
     const name = target.closest('[data-show]')?.dataset.show
     // A page can show settings of its own instead.
     if (name === 'settings' && !frame.dispatchEvent(new Event(name, { composed: true, cancelable: true }))) return
+    // The shell's own dialogs go by their short names.
     if (name) show(name.endsWith('.js') ? name : `shell/dialogs/${name}.js`)
     const person = target.closest('[data-person]')?.dataset.person
     if (person) show('conversation/dialogs/person.js', person)

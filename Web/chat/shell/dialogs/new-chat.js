@@ -12,7 +12,9 @@ export function show() {
   picker.action = t('Write')
   picker.pick = person => routeOf(dialog).go(addressFor(person))
   const others = [
-    ['group', t('New group'), 'new-group'], ['globe', t('Open groups'), 'directory'], ['link', t('Invite'), 'invite'],
+    ['group', t('New group'), 'shell/dialogs/new-group.js'],
+    ['globe', t('Open groups'), 'shell/dialogs/directory.js'],
+    ['link', t('Invite'), 'shell/dialogs/invite.js'],
   ].map(([icon, label, name]) => wideButton(icon, label, () => {
     dialog.close()
     showDialog(name)
