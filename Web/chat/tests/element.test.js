@@ -251,7 +251,7 @@ describe('the element in a page of another origin', { skip, timeout: 600_000 }, 
   })
 
   test('a dialog that could not be loaded opens at the next try', async () => {
-    const unblock = await page.block(`${cluster.urls[0]}/dialogs/selection.js`)
+    const unblock = await page.block(`${cluster.urls[0]}/conversation/dialogs/selection.js`)
     const looks = [() => page.seeNote('No connection').then(unblock), () => page.see('dialog', 'Nothing is pinned')]
     for (const look of looks) {
       await page.click('[data-part=more]')
