@@ -7,3 +7,8 @@ struct Response {
     var headers: HTTPHeaders = [:]
     var body: ByteBuffer
 }
+
+/// `offLoop` asks for the threads of the current request, and the fuzzer makes no requests.
+enum RequestThreads {
+    static let executor: (any TaskExecutor)? = nil
+}

@@ -1,0 +1,1 @@
+../../../Sources/RoostImport/WhatsApp/NoticeSentences.swift

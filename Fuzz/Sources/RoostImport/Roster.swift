@@ -1,0 +1,1 @@
+../../../Sources/RoostImport/Members/Roster.swift

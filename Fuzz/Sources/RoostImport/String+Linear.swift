@@ -1,0 +1,1 @@
+../../../Sources/RoostImport/Input/String+Linear.swift

@@ -1,0 +1,1 @@
+../../../Sources/RoostServer/Accounts/UsernameSigns.swift
