@@ -7,6 +7,7 @@ import { History } from '../client/core/history.js'
 import { memoryStore } from '../client/store/memory-store.js'
 import { Roost } from '../client/api/roost.js'
 import { until } from './support/clients.js'
+import { eventually } from './support/devices.js'
 import { FakeCluster } from './support/fake-cluster.js'
 
 const ID = 'group'
@@ -78,6 +79,7 @@ suite('opening and closing', { timeout: 120_000 }, () => {
       return until(list, () => list.get(ID)?.lastMessage?.text === text)
     }
     await receive('one')
+    await eventually(async () => (await store.read('messages', '', '~')).length === 1)
     const { read } = store
     let second
     context.mock.method(store, 'read', async (table, ...range) => {

@@ -116,6 +116,8 @@ suite('threads and polls on a node', { skip }, () => {
     await until(his, ({ messages }) => messages.length === 2)
     await bob.keepsMessage('last')
     await bob.keepsMessage('"count":160')
+    // What the device has not yet acknowledged would be delivered again after its messages are dropped below.
+    await until(hers, ({ messages }) => messages.at(-1).state === 'delivered')
     await bob.restart({ isOffline: true })
     const stored = await bob.roost.open(id)
     assert.deepEqual([texts(stored), stored.messages[0].replies.count], [['root', 'last'], 160])
