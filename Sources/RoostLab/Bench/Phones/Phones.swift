@@ -42,6 +42,7 @@ struct Phones: Sendable {
                 phones.histories = try await concurrently(0..<book.accounts, width: width) { [phones] in
                     try await phones.greet(as: $0)
                 }
+                try await hideAccounts(book.accounts, named: name, clients[0], key: key)
                 try await phones.deliver(within: 600)
                 return try await body(phones)
             }
@@ -77,9 +78,20 @@ struct Phones: Sendable {
         func request(_ method: String, _ target: String, _ body: String) async throws -> Data {
             try await Self.body(of: client.call(method, target, token: key, body: Array(body.utf8)))
         }
-        _ = try await request("PUT", "/server/users/\(name)", "{}")
+        // The users are customers, who may first write only to a public account.
+        _ = try await request("PUT", "/server/users/\(name)", #"{"public":true}"#)
         let token = try await request("POST", "/server/tokens", #"{"user":"\#(name)"}"#)
         return try JSONDecoder().decode(AccessToken.self, from: token)
+    }
+
+    /// Makes the accounts private again, so that the cluster's real customers do not find them.
+    private static func hideAccounts(_ count: Int, named name: String, _ client: RoostClient, key: String?) async throws
+    {
+        let change = Array(#"{"public":false}"#.utf8)
+        _ = try await concurrently(0..<count, width: width) { number in
+            let target = "/server/users/\(name)-\(number)"
+            return try await again { try await body(of: client.call("PUT", target, token: key, body: change)) }
+        }
     }
 
     private static func body(of response: APIResponse) throws -> Data {
