@@ -63,7 +63,7 @@ async function longChat() {
 /** In the page: half a screen in each frame, for ten seconds. */
 async function scrollUp() {
   const view = $('roost-messages .view')
-  const items = view.firstElementChild.children
+  const items = view.querySelector('[role=list]').children
   const oldest = () => Number(/\d+/.exec($('roost-message').message.text))
   let [frames, jumps] = [0, 0]
   for (const end = performance.now() + 10_000; performance.now() < end && oldest() > 1; frames++) {
