@@ -71,21 +71,21 @@ def username(scene: Scene, text: str) -> str:
 # For each file, this has a function for each of its limited fields, which stores a text and returns what was stored.
 # None stands for a field that takes a code, which a node has made.
 FIELDS: dict[str, list[Store | None]] = {
-    "chat/devices/claim.js": [None],
-    "chat/dialogs/details.js": [group("name")],
-    "chat/dialogs/new-group.js": [group("name")],
-    "chat/dialogs/report.js": [Scene.report],
-    "chat/dialogs/settings.js": [profile("name"), profile("about")],
-    "chat/groups/description.js": [group("description")],
+    "chat/shell/devices/claim.js": [None],
+    "chat/conversation/dialogs/details.js": [group("name")],
+    "chat/shell/dialogs/new-group.js": [group("name")],
+    "chat/features/reports/report.js": [Scene.report],
+    "chat/shell/dialogs/settings.js": [profile("name"), profile("about")],
+    "chat/conversation/groups/description.js": [group("description")],
     "chat/index.html": [profile("name"), username, Scene.password],
-    "chat/programs/credentials.js": [Scene.credential_name],
-    "chat/quiet/status.js": [
+    "chat/features/programs/credentials.js": [Scene.credential_name],
+    "chat/shell/settings/status.js": [
         lambda scene, text: scene.boss.call("PUT", "/me", {"status": {"text": text}})["status"]["text"]
     ],
-    "chat/second-factor/enrol.js": [None],
-    "chat/team/reset.js": [Scene.reset_password],
-    "chat/team/settings.js": [lambda scene, text: scene.boss.call("PUT", "/team", {"name": text})["name"]],
-    "chat/team/setup.js": [group("name")],
+    "chat/shell/second-factor/enrol.js": [None],
+    "chat/shell/sign-in/reset.js": [Scene.reset_password],
+    "chat/features/team/settings.js": [lambda scene, text: scene.boss.call("PUT", "/team", {"name": text})["name"]],
+    "chat/features/team/setup.js": [group("name")],
 }
 
 
