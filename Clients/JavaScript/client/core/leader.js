@@ -139,6 +139,7 @@ export class Leader {
       ...(this.#status ? [this.#status] : []),
       ...(user ? [{ op: 'me', user }] : []),
       { op: 'storage', code: error?.code, detail: error?.message, retryable: error?.retryable },
+      { op: 'clock', offset: this.#core.state.clockOffset },
       { op: 'listed', cursor },
       { op: 'blocked', user_ids: [...blocked] },
       ...[...pending.values()].map(each => ({ op: 'pending', ...each })),

@@ -220,7 +220,9 @@ export async function restore(core) {
   people.restore([...records.flatMap(([, { members }]) => members), ...users.map(([, user]) => user)])
   const conversations = records.map(([, stored]) => migrated(stored))
     .map(conversation => ({ op: 'conversation', conversation, isStored: true }))
-  core.apply([{ op: 'clock', offset }, ...conversations])
+  // A tab that has joined the others may have heard a node's time since the store was read.
+  if (!core.tabs.isJoined) core.apply([{ op: 'clock', offset }])
+  core.apply(conversations)
   // The list's changes would not correct what earlier versions have worked out by themselves.
   const isFormer = records.some(([, stored]) => !('members_revision' in stored) || 'unsure' in stored)
   if (!list?.count || records.length < list.count || isFormer) return
