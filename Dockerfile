@@ -11,7 +11,7 @@ RUN ./start --packages && rm -rf /var/lib/apt/lists/*
 # With `--build-arg BUILD=--quick`, the build takes half as long and the program is slow.
 ARG BUILD=
 COPY . ./
-RUN dist/toolchain/progress dist/compile roost $BUILD \
+RUN tools/toolchain/progress tools/compile roost $BUILD \
     && install .build/release/roost dist/docker/start-cluster /usr/local/bin/ \
     && install -D -m 644 -t /etc/roost dist/docker/cluster.json \
     && rm -rf .build /root/.cache \

@@ -20,7 +20,7 @@ from websockets.protocol import State
 from websockets.typing import Subprotocol
 from websockets.uri import parse_uri
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "Tests/Support"))
+sys.path.append(str(Path(__file__).resolve().parents[1] / "Tests/System/Support"))
 
 from local_cluster import LocalCluster, authorization, local_nodes, write_cluster_json
 

@@ -63,7 +63,7 @@ def main() -> None:
     options = parser.parse_args()
     populate = options.program.with_name("RoostPopulate")
     if not populate.exists():
-        parser.error(f"there is no {populate}: build it with `dist/compile tests`")
+        parser.error(f"there is no {populate}: build it with `tools/compile tests`")
     with tempfile.TemporaryDirectory() as directory:
         measure(options.program, populate, options.accounts, Path(directory))
 

@@ -2,7 +2,7 @@ import Foundation
 import RoostClient
 import RoostModel
 import RoostNode
-import RoostServer
+import RoostSystem
 import Testing
 
 @testable import RoostCLI

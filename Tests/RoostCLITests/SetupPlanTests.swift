@@ -1,8 +1,8 @@
 import ArgumentParser
 import Foundation
+import RoostConfig
 import RoostNode
 import RoostOperations
-import RoostServer
 import Testing
 
 @testable import RoostCLI

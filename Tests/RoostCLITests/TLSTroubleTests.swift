@@ -4,7 +4,8 @@ import NIOPosix
 import RoostClient
 import Testing
 
-@testable import RoostServer
+@testable import RoostCertificates
+@testable import RoostHTTPServer
 
 /// What a client is told of a server whose certificate it does not believe: in one line, what is wrong and what to do.
 @Suite("TLS trouble of clients", .timeLimit(.minutes(2))) struct TLSTroubleTests {

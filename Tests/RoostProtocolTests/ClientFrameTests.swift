@@ -5,6 +5,7 @@ import Testing
 @testable import RoostChat
 @testable import RoostCore
 @testable import RoostProtocol
+@testable import RoostSamples
 
 @Suite("Frames of clients")
 struct ClientFrameTests {

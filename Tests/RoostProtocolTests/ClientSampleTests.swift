@@ -5,6 +5,7 @@ import Testing
 @testable import RoostChat
 @testable import RoostCore
 @testable import RoostProtocol
+@testable import RoostSamples
 
 /// Random values of every operation that a client can send.
 @Suite struct ClientSampleTests {

@@ -3,6 +3,7 @@ import RoostModel
 import Testing
 
 @testable import RoostProtocol
+@testable import RoostSamples
 
 @Suite struct ExtensionFrameTests {
     private static let place = #""conversation_id":"00000000-0000-4000-8000-000000000001""#

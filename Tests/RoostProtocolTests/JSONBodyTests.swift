@@ -2,6 +2,8 @@ import NIOCore
 import RoostProtocol
 import Testing
 
+@testable import RoostSamples
+
 @Suite struct JSONBodyTests {
     @Test(
         arguments: [

@@ -3,6 +3,7 @@ import RoostModel
 import Testing
 
 @testable import RoostProtocol
+@testable import RoostSamples
 
 @Suite struct JSONTextTests {
     @Test(arguments: [

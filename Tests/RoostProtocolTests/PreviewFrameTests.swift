@@ -3,6 +3,8 @@ import RoostModel
 import RoostProtocol
 import Testing
 
+@testable import RoostSamples
+
 /// The field `preview` of a send.
 @Suite struct PreviewFrameTests {
     private func read(_ preview: String) throws(FrameError) -> LinkPreview? {

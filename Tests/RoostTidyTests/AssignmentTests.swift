@@ -18,7 +18,7 @@ import Testing
     }
 
     @Test func onlyTheListedFilesPackAssignments() throws {
-        let list = ".ci/packed-assignments.txt"
+        let list = "tools/packed-assignments.txt"
         let exempt = Set(try SourceTree.text(list).split(separator: "\n").map(String.init))
         for file in SourceTree.sources where !exempt.contains(file.path) {
             for line in packedLines(in: file) { Issue.record("\(file.path):\(line): write one assignment on a line") }

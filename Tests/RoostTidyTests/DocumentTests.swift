@@ -25,7 +25,7 @@ import Testing
         let config = try [
             "Configuration/ClusterConfig", "Features/Files/FileConfig", "Features/VoiceCalls/VoiceCallConfig",
         ].map {
-            try SourceTree.text("Sources/RoostNode/\($0).swift")
+            try SourceTree.text("Sources/Node/RoostNode/\($0).swift")
         }.joined()
         let document = try SourceTree.text("docs/reference/configuration.md")
         let rows = document.split(separator: "\n")
@@ -54,7 +54,8 @@ import Testing
     /// Package managers need the clients' versions spelled out.
     @Test func clientsHaveTheServersVersion() throws {
         let files = [
-            "Sources/RoostServer/Run/Release.swift", "Clients/JavaScript/package.json", "Clients/Python/pyproject.toml",
+            "Sources/Program/RoostSystem/Release.swift", "Clients/JavaScript/package.json",
+            "Clients/Python/pyproject.toml",
             "Web/reference/openapi.json", "Web/reference/asyncapi.json", "Web/reference/admin/openapi.json",
             "package.json",
         ]
@@ -69,7 +70,7 @@ import Testing
         let paths = pages.matches(of: /`(Roost\w+\/[\w+\/]+\.swift)`/)
         #expect(paths.count > 20)
         for path in paths {
-            #expect((try? SourceTree.text("Sources/\(path.1)")) != nil, "\(path.1) does not exist")
+            #expect(SourceTree.sources.contains { $0.path.hasSuffix("/\(path.1)") }, "\(path.1) does not exist")
         }
     }
 }

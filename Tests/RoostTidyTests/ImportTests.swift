@@ -4,9 +4,18 @@ import Testing
 @Suite struct ImportTests {
     private static let chat: Set = ["RoostModel", "RoostProtocol", "RoostCore", "RoostChat"]
     private static let node = chat.union(["RoostStorage", "RoostNode"])
-    private static let server = chat.union(["RoostNode", "RoostServer"])
-    private static let features: Set = [
-        "RoostFiles", "RoostPush", "RoostPreviews", "RoostHooks", "RoostMCP", "RoostVoiceCalls", "RoostRoutes",
+    private static let network: Set = [
+        "RoostSystem", "RoostTLS", "RoostCertificates", "RoostHTTPClient", "RoostHTTPServer",
+    ]
+    /// What a module of the API builds on. Neither it nor the node knows SQL.
+    private static let server = chat.union(network).union(["RoostStorageAPI", "RoostNode", "RoostConfig"])
+    private static let api = server.union(["RoostAPI"])
+    private static let subjects: Set = [
+        "RoostFiles", "RoostPush", "RoostPreviews", "RoostHooks", "RoostMCP", "RoostVoiceCalls", "RoostCluster",
+    ]
+    private static let sockets: Set = [
+        "Foundation", "Dispatch", "Synchronization", "NIOCore", "NIOPosix", "NIOConcurrencyHelpers", "NIOTLS",
+        "Logging",
     ]
     private static let http: Set = ["Foundation", "NIOCore", "NIOHTTP1", "NIOConcurrencyHelpers", "Logging"]
     private static let collections: Set = ["NIOCore", "DequeModule", "OrderedCollections"]
@@ -22,68 +31,71 @@ import Testing
         ("RoostModel", ["RoostBase"], ["NIOCore"]),
         ("RoostProtocol", ["RoostModel"], ["NIOCore"]),
         ("RoostChat", ["RoostModel", "RoostProtocol", "RoostCore"], collections),
+        ("RoostSystem", ["RoostBase"], ["Foundation", "Dispatch", "NIOCore", "NIOConcurrencyHelpers"]),
+
+        // The modules of the network know no chat.
+        ("RoostTLS", [], ["COpenSSL", "NIOCore", "NIOPosix", "NIOTLS", "Foundation", "Synchronization"]),
+        (
+            "RoostCertificates", ["RoostSystem", "RoostTLS"],
+            ["Foundation", "NIOConcurrencyHelpers", "Logging", "Crypto", "X509", "SwiftASN1"]
+        ),
+        (
+            "RoostHTTPClient", ["RoostTLS"],
+            ["NIOCore", "NIOPosix", "NIOHTTP1", "NIOSSL", "Foundation", "Synchronization"]
+        ),
+        ("RoostHTTPServer", network.union(["RoostBase", "RoostCore"]), sockets.union(["NIOHTTP1"])),
+
         ("RoostStorageAPI", chat, ["CChecksum", "NIOCore", "Foundation", "Synchronization"]),
         (
-            "RoostStorage", chat.union(["RoostStorageAPI"]),
+            "RoostStorage", chat.union(["RoostSystem", "RoostStorageAPI"]),
             ["Foundation", "GRDB", "GRDBSQLite", "NIOCore", "Synchronization"]
         ),
-        // Neither the node nor the server knows SQL, so they need not wait for `RoostStorage` to be compiled.
         ("RoostNode", chat.union(["RoostStorageAPI"]), collections.union(["Logging", "Synchronization"])),
-        ("RoostSimulation", node, collections.union(["HeapModule", "Logging", "Synchronization"])),
-        ("WebFiles", [], []),
-        ("RoostTLS", [], ["COpenSSL", "NIOCore", "NIOPosix", "NIOTLS", "Foundation", "Synchronization"]),
-        ("RoostHTTP", ["RoostTLS"], ["NIOCore", "NIOPosix", "NIOHTTP1", "NIOSSL", "Foundation", "Synchronization"]),
+        (
+            "RoostPeers", chat.union(network).union(["RoostNode"]).subtracting(["RoostHTTPServer"]),
+            sockets.union(["Crypto", "X509"])
+        ),
+        ("RoostConfig", chat.union(network).union(["RoostNode"]), ["Foundation"]),
+        // It knows other products' formats, and nothing of a node.
         ("RoostImport", ["RoostModel"], ["Foundation", "CEmojiNames", "CZip", "NIOCore"]),
+
+        // `RoostAPI` knows none of the subjects that have a module of their own.
         (
-            "RoostServer", chat.union(["RoostStorageAPI", "RoostNode", "RoostTLS", "RoostHTTP"]),
-            [
-                "NIOCore", "NIOPosix", "NIOHTTP1", "NIOConcurrencyHelpers", "JWTKit",
-                "Crypto", "CryptoExtras", "Logging", "DequeModule", "OrderedCollections", "Foundation",
-                "FoundationEssentials", "Dispatch", "Synchronization", "NIOTLS", "X509", "SwiftASN1",
-                "CZip",
-            ]
+            "RoostAPI", server.union(["RoostPeers", "RoostImport"]),
+            sockets.union(["NIOHTTP1", "JWTKit", "Crypto", "CryptoExtras", "CZip", "CQRCodeGen"])
         ),
-        // The server knows none of its features. Only previews use another feature, to store their pictures.
-        ("RoostFiles", server.union(["RoostStorageAPI", "RoostHTTP"]), http.union(["Crypto", "Dispatch"])),
+        ("RoostFiles", api, http.union(["Crypto", "Dispatch"])),
+        ("RoostPush", api, http.union(["Crypto", "JWTKit", "NIOHTTP2", "NIOHPACK", "NIOTLS", "Synchronization"])),
+        ("RoostPreviews", api.union(["RoostFiles"]), http.union(["CZip"])),
+        ("RoostHooks", api.union(["RoostImport"]), http),
+        ("RoostMCP", api.union(["RoostFiles"]), http),
+        ("RoostVoiceCalls", api, http.union(["Crypto", "NIOPosix"])),
+        ("RoostCluster", api.union(["RoostStorage", "RoostPeers"]), http.union(["Crypto", "FoundationEssentials"])),
+
+        ("WebFiles", [], []),
+        ("RoostBackup", api.union(["RoostStorage", "RoostFiles", "RoostCluster"]), http.union(["Crypto"])),
         (
-            "RoostPush", server.union(["RoostHTTP"]),
-            http.union(["Crypto", "JWTKit", "NIOHTTP2", "NIOHPACK", "NIOTLS", "Synchronization"])
-        ),
-        ("RoostPreviews", server.union(["RoostFiles"]), http.union(["CZip"])),
-        ("RoostHooks", server.union(["RoostImport"]), http),
-        ("RoostMCP", server.union(["RoostFiles"]), http),
-        ("RoostVoiceCalls", server.union(["RoostTLS", "RoostHTTP"]), http.union(["Crypto", "NIOPosix"])),
-        ("RoostRoutes", server.union(["RoostHTTP", "RoostImport"]), http.union(["CQRCodeGen"])),
-        (
-            "RoostOperations", node.union(["RoostServer", "RoostHTTP"]).union(features),
-            [
-                "Foundation", "FoundationEssentials", "Crypto", "NIOCore", "NIOPosix", "NIOHTTP1",
-                "NIOConcurrencyHelpers",
-                "Logging", "WebFiles",
-            ]
+            "RoostOperations", api.union(subjects).union(["RoostStorage", "RoostPeers", "RoostBackup"]),
+            http.union(["NIOPosix", "WebFiles"])
         ),
         // Logs, peers and reads are in `RoostCore` and `RoostChat`, so an app sees none of them.
         (
-            "RoostClient", ["RoostModel", "RoostProtocol", "RoostTLS", "RoostHTTP", "CZip"],
+            "RoostClient", ["RoostModel", "RoostProtocol", "RoostTLS", "RoostHTTPClient", "CZip"],
             [
                 "NIOCore", "NIOPosix", "NIOHTTP1", "NIOWebSocket", "Logging", "GRDB", "Observation",
                 "Foundation", "Dispatch", "Synchronization",
             ]
         ),
-        // It knows other products' formats, and nothing of a node.
         (
             "RoostCLI",
-            chat.union(["RoostImport", "RoostClient", "RoostServer", "RoostOperations", "RoostNode", "RoostHTTP"])
-                .union(["RoostFiles", "RoostPush", "RoostVoiceCalls", "RoostRoutes"]),
+            api.union(subjects).union(["RoostPeers", "RoostImport", "RoostBackup", "RoostOperations", "RoostClient"]),
             program
         ),
         ("RoostMain", ["RoostCLI"], []),
+        ("RoostSimulation", node, collections.union(["HeapModule", "Logging", "Synchronization"])),
         (
-            "RoostLab",
-            chat.union([
-                "RoostClient", "RoostServer", "RoostOperations", "RoostNode", "RoostSimulation", "RoostCLI",
-                "RoostHTTP",
-            ]), program.union(["Histogram"])
+            "RoostLab", server.union(["RoostBackup", "RoostOperations", "RoostClient", "RoostCLI", "RoostSimulation"]),
+            program.union(["Histogram"])
         ),
     ]
 
@@ -104,13 +116,13 @@ import Testing
     /// What comes with the toolchain.
     private static let toolchain: Set = [
         "Foundation", "FoundationEssentials", "Dispatch", "Synchronization", "Observation", "Testing", "CryptoKit",
+        "Glibc",
     ]
 
     /// What a target imports it declares: what another target happens to bring along may go away with it. What it
     /// declares and does not import costs everybody who builds it.
     @Test func everyTargetDeclaresWhatItImports() throws {
-        let ofC: Set<String> = ["CEmojiNames", "CZip", "CAllocator", "CChecksum"]
-        let targets = try Manifest.targets().filter { !ofC.contains($0.name) }
+        let targets = try Manifest.targets()
         #expect(Set(targets.map(\.name)) == Set((SourceTree.sources + SourceTree.tests).map(\.module)))
         for target in targets {
             var imported: Set<String> = []
@@ -131,7 +143,7 @@ import Testing
     }
 
     @Test func theManifestIsRead() throws {
-        let server = try #require(try Manifest.targets().first { $0.name == "RoostServer" })
+        let server = try #require(try Manifest.targets().first { $0.name == "RoostAPI" })
         #expect(server.products.isSuperset(of: ["NIOCore", "NIOHTTP1", "JWTKit"]))
         #expect(server.targets.contains("RoostNode"))
     }

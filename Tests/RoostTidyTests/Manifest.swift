@@ -23,18 +23,11 @@ enum Manifest {
         for match in text.matches(of: /let (\w+): Target\.Dependency = \.targetItem\(name: "(\w+)"/) {
             conditional[String(match.1)] = String(match.2)
         }
-        let starts = text.matches(of: /\.(target|executableTarget|testTarget)\(\s*name: "(\w+)"/)
+        let starts = text.matches(of: /\b(module|program|tests)\(\s*"[\w\/]*\/(\w+)"/)
         return starts.enumerated().map { number, start in
             let end = number + 1 < starts.count ? starts[number + 1].range.lowerBound : text.endIndex
-            var body = String(text[start.range.upperBound..<end])
-            if let list = body.firstMatch(of: /dependencies: \[([^\]]*)\]/) {
-                body = String(list.1)
-            } else {
-                body = ""
-            }
+            let body = text[start.range.upperBound..<end].firstMatch(of: /\[([^\]]*)\]/)?.1 ?? ""
             var target = Target(name: String(start.2), products: [], targets: [])
-            for match in body.matches(of: /\.product\(name: "(\w+)"/) { target.products.insert(String(match.1)) }
-            body = body.replacing(/\.product\([^)]*\)/, with: "")
             for match in body.matches(of: /"(\w+)"/) { target.targets.insert(String(match.1)) }
             for word in body.split(whereSeparator: { !$0.isLetter && !$0.isNumber }) {
                 if let product = variables[String(word)] { target.products.insert(product) }

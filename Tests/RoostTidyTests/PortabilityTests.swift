@@ -1,6 +1,6 @@
 import Testing
 
-/// The Swift SDK is built on Linux only. `dist/check-apple` type-checks it for Apple's platforms, but with the C library and
+/// The Swift SDK is built on Linux only. `tools/check-apple` type-checks it for Apple's platforms, but with the C library and
 /// the Foundation of Linux, so these tests look for what only Linux has.
 @Suite struct PortabilityTests {
     /// Each of these says in its manifest or its documentation that it runs on Apple's platforms.
@@ -23,7 +23,7 @@ import Testing
         let targets = try Manifest.targets()
         var linked: Set = ["RoostClient"]
         for _ in targets { linked.formUnion(targets.filter { linked.contains($0.name) }.flatMap(\.targets)) }
-        #expect(linked == ["RoostClient", "RoostHTTP", "RoostProtocol", "RoostModel", "RoostBase", "CZip"])
+        #expect(linked == ["RoostClient", "RoostHTTPClient", "RoostProtocol", "RoostModel", "RoostBase", "CZip"])
         for target in targets where linked.contains(target.name) {
             #expect(target.products.isSubset(of: Self.everywhere), "\(target.name)")
         }

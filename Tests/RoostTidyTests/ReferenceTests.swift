@@ -2,7 +2,7 @@ import Foundation
 import Testing
 
 /// The documents in `Web/reference` describe the frames that the code has; `RouteReferenceTests` sees to the routes.
-/// `Tests/Reference/check.py` compares them with the answers of a running node.
+/// `Tests/System/Reference/check.py` compares them with the answers of a running node.
 @Suite struct ReferenceTests {
     private static let openAPI = ["openapi.json", "admin/openapi.json"]
 
@@ -12,9 +12,9 @@ import Testing
         return try #require(value as? [String: [String: Any]])
     }
 
-    /// The lines of all source files below these folders that contain `word`.
+    /// The lines of all source files below these modules or their folders that contain `word`.
     private func lines(with word: String, in folders: String...) throws -> String {
-        try SourceTree.sources.filter { file in folders.contains { file.path.hasPrefix("Sources/\($0)") } }
+        try SourceTree.sources.filter { file in folders.contains { file.path.has("/\($0)/") } }
             .flatMap { try SourceTree.text($0.path).split(separator: "\n") }.filter { $0.contains(word) }
             .joined(separator: "\n")
     }
@@ -28,7 +28,7 @@ import Testing
         let lists = try lines(with: "static var ops", in: "RoostProtocol")
         let parsed = lists.matches(of: /"([\w.]+)"/).map { String($0.1) }
         // Only clients write the op of a change. The server names the change by its kind.
-        let frames = try SourceTree.sources.filter { $0.path.hasPrefix("Sources/RoostProtocol") }
+        let frames = try SourceTree.sources.filter { $0.path.hasPrefix("Sources/Chat/RoostProtocol") }
             .map { try SourceTree.text($0.path) }.filter { !$0.contains("static var kind") }
         let writers = try frames.joined() + lines(with: "\"op", in: "RoostProtocol", "RoostNode")
         let written = writers.matches(of: /(?:"op\\?":\\?|var op: String \{ )"([\w.]+)/).map { String($0.1) }

@@ -4,21 +4,22 @@ import Testing
 @Suite struct SafetyTests {
     /// `PartitionState.write` notes the change for the user's sessions, which a command that stores an account by itself would not.
     @Test func accountsAreStoredInOnePlace() throws {
-        let writers = try SourceTree.sources.filter { $0.path.hasPrefix("Sources/RoostChat") }
+        let writers = try SourceTree.sources.filter { $0.path.hasPrefix("Sources/Chat/RoostChat") }
             .filter { try SourceTree.text($0.path).contains("append(.account(") }
-        #expect(writers.map(\.path) == ["Sources/RoostChat/Delivery/News/NewsJournal.swift"])
+        #expect(writers.map(\.path) == ["Sources/Chat/RoostChat/Delivery/News/NewsJournal.swift"])
     }
 
     /// `createAccount` must be told whether it makes a guest. An import and a salvage take that from what they read.
     @Test func accountsAreCreatedInOnePlace() throws {
-        let ofNodes = SourceTree.sources.filter { !$0.path.contains(#/^Sources/Roost(Simulation|Client)/#) }
+        let ofNodes = SourceTree.sources.filter { !["RoostSimulation", "RoostClient"].contains($0.module) }
         let others = try ofNodes.filter {
             let text = try SourceTree.text($0.path)
             return text.contains(#/[^.\w]AccountRecord\(/#) && !text.contains("createAccount(")
         }
         #expect(
             others.map(\.path).sorted() == [
-                "Sources/RoostOperations/Export/ExportLines.swift", "Sources/RoostStorage/Salvage/LostRows.swift",
+                "Sources/Node/RoostStorage/Salvage/LostRows.swift",
+                "Sources/Program/RoostBackup/Export/ExportLines.swift",
             ])
     }
 
@@ -46,10 +47,10 @@ import Testing
             in: SourceTree.sources,
             except: [
                 Allowed(
-                    "Sources/RoostSimulation/Cluster/SimulationExecutor.swift", "precondition(running",
+                    "Sources/Lab/RoostSimulation/Cluster/SimulationExecutor.swift", "precondition(running",
                     because: "a simulation entered from another thread is a broken test, not a run"),
                 Allowed(
-                    "Sources/RoostSimulation/Cluster/SimulationExecutor.swift", "precondition(stepsOfInstant",
+                    "Sources/Lab/RoostSimulation/Cluster/SimulationExecutor.swift", "precondition(stepsOfInstant",
                     because: "a run that goes in circles would never end; its seed is told as failed"),
             ])
     }
@@ -69,53 +70,53 @@ import Testing
             #"\bTask(\.detached)?(\(.*\))?\s*\{"#, "a task that nobody waits for", in: SourceTree.sources,
             except: [
                 Allowed(
-                    "Sources/RoostServer/HTTP/HTTPExchangeHandler.swift", "work = Task(",
+                    "Sources/Network/RoostHTTPServer/HTTPExchangeHandler.swift", "work = Task(",
                     because: "one a connection at most; its socket is not read until it has answered"),
                 Allowed(
-                    "Sources/RoostServer/WebSocket/WebSocketAdmission.swift", "Task {",
+                    "Sources/API/RoostAPI/Sessions/WebSocketAdmission.swift", "Task {",
                     because: "one a session at most; its end is an event of the session"),
                 Allowed(
-                    "Sources/RoostServer/SignIn/IdentityProvider.swift", "Task {",
+                    "Sources/API/RoostAPI/SignIn/IdentityProvider.swift", "Task {",
                     because: "one fetch at a time, shared by all calls, so none of them may cancel it"),
                 Allowed(
-                    "Sources/RoostServer/SignIn/ProviderDiscovery.swift", "Task {",
+                    "Sources/API/RoostAPI/SignIn/ProviderDiscovery.swift", "Task {",
                     because: "one fetch at a time, shared by all calls, so none of them may cancel it"),
                 Allowed(
-                    "Sources/RoostServer/Keys/APIKeyCheck.swift", "Task {",
+                    "Sources/API/RoostAPI/Keys/APIKeyCheck.swift", "Task {",
                     because: "one read at a time, shared by all calls, so none of them may cancel it"),
                 Allowed(
-                    "Sources/RoostOperations/Cluster/HealthRoutes.swift", "Task {",
+                    "Sources/API/RoostCluster/Health/HealthRoutes.swift", "Task {",
                     because: "one for each time another node asks; it waits for nobody else"),
                 Allowed(
-                    "Sources/RoostOperations/Cluster/MetricsHistory.swift", "Task {",
+                    "Sources/API/RoostCluster/Metrics/MetricsHistory.swift", "Task {",
                     because: "one loop that is cancelled at the end"),
                 Allowed(
-                    "Sources/RoostFiles/FileStore.swift", "Task {",
+                    "Sources/API/RoostFiles/FileStore.swift", "Task {",
                     because: "one loop that is cancelled at the end"),
                 Allowed(
-                    "Sources/RoostFiles/FileStore.swift", "Task(priority: .background) {",
+                    "Sources/API/RoostFiles/FileStore.swift", "Task(priority: .background) {",
                     because: "a bounded number of other nodes' questions"),
                 Allowed(
-                    "Sources/RoostFiles/FileStore+Copies.swift", "Task(priority: .background) {",
+                    "Sources/API/RoostFiles/FileStore+Copies.swift", "Task(priority: .background) {",
                     because: "a fetch outlives the question that began it; they are bounded, and cancelled at the end"),
                 Allowed(
-                    "Sources/RoostPush/PushDispatcher.swift", "Task {",
+                    "Sources/API/RoostPush/PushDispatcher.swift", "Task {",
                     because: "one for the process, which cancels it and waits for it when it stops"),
                 Allowed(
-                    "Sources/RoostOperations/Run/NodeRunner.swift", "Task {",
+                    "Sources/Program/RoostOperations/Run/NodeRunner.swift", "Task {",
                     because: "a node that never comes to serve must not keep the process from ending"),
                 Allowed(
-                    "Sources/RoostClient/Session/RoostSession.swift", "Task {",
+                    "Clients/Swift/RoostClient/Session/RoostSession.swift", "Task {",
                     because: "one login, and one question about what is gone, at a time; each ends in an event"),
                 Allowed(
-                    "Sources/RoostClient/App/Messenger.swift", "Task {",
+                    "Clients/Swift/RoostClient/App/Messenger.swift", "Task {",
                     because: "one job of each name at a time, on the main actor; `suspend` cancels those of the session"
                 ),
                 Allowed(
-                    "Sources/RoostSimulation/Cluster/SimulationCluster+Running.swift", "Task(executorPreference:",
+                    "Sources/Lab/RoostSimulation/Cluster/SimulationCluster+Running.swift", "Task(executorPreference:",
                     because: "runs on the simulation's own executor"),
                 Allowed(
-                    "Sources/RoostLab/Local/ChildProcess.swift", "Task(executorPreference:",
+                    "Sources/Lab/RoostLab/Local/ChildProcess.swift", "Task(executorPreference:",
                     because: "one for each child process, which is killed when its owner lets go of it"),
             ])
     }

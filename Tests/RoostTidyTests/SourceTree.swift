@@ -5,7 +5,7 @@ enum SourceTree {
     static let root = URL(fileURLWithPath: #filePath)
         .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
 
-    static let sources = files(in: "Sources")
+    static let sources = files(in: "Sources") + files(in: "Clients/Swift")
     static let tests = files(in: "Tests")
 
     static func text(_ path: String) throws -> String {
@@ -35,8 +35,10 @@ struct SourceFile: Sendable {
         comments = taken.comments
     }
 
-    /// The folder behind `Sources/` or `Tests/`.
-    var module: String { path.split(separator: "/").dropFirst().first.map(String.init) ?? "" }
+    /// The name of the module or the test target that has this file.
+    var module: String {
+        path.split(separator: "/").first { $0.hasPrefix("Roost") || $0 == "WebFiles" }.map(String.init) ?? ""
+    }
 
     var imports: [(line: Int, module: String)] {
         code.enumerated().compactMap { index, line in

@@ -24,7 +24,7 @@ import Testing
 
     @Test func imports() {
         let file = SourceFile(
-            path: "Sources/A/B.swift",
+            path: "Sources/Chat/RoostA/B.swift",
             text: """
                 import NIOCore
                 package import struct Foundation.Data
@@ -34,7 +34,7 @@ import Testing
                 """)
         #expect(file.imports.map(\.module) == ["NIOCore", "Foundation", "RoostModel"])
         #expect(file.imports.map(\.line) == [1, 2, 3])
-        #expect(file.module == "A")
+        #expect(file.module == "RoostA")
     }
 
     @Test func sourcesAreThere() {

@@ -12,7 +12,7 @@ import unittest
 from contextlib import ExitStack
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/Support"))
+sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/System/Support"))
 
 from local_cluster import ROOST, LocalCluster, authorization, free_ports, local_nodes, write_cluster_json
 

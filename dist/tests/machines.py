@@ -13,7 +13,7 @@ from support import DEPLOY, PATIENCE
 REPOSITORY = DEPLOY.parent
 PACKAGES = Path(os.environ.get("ROOST_PACKAGES", REPOSITORY / "dist/out")).resolve()
 DEBIAN = Path(os.environ.get("ROOST_DEBIAN", REPOSITORY / ".build/debian")).resolve()
-# `.ci/install packaging` has downloaded Caddy and its dependencies there.
+# `tools/install packaging` has downloaded Caddy and its dependencies there.
 DEBS = Path(os.environ.get("ROOST_DEBS", REPOSITORY / ".build/tools/debs")).resolve()
 
 HOSTS = "127.0.0.1 localhost\n192.0.2.100 ca.test\n" + "".join(f"192.0.2.{n} chat{n}.test\n" for n in (1, 2, 3))

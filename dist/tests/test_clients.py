@@ -17,7 +17,7 @@ SWIFT_APP = (REPOSITORY / "dist/tests/manual.swift").read_text()
 class ClientTest(DeployTest):
     @needs("git", "node", "npm", "tsc")
     def test_npm_installs_the_javascript_library_alone(self):
-        for name in "Clients/JavaScript", "Sources/RoostClient":
+        for name in "Clients/JavaScript", "Clients/Swift/RoostClient":
             shutil.copytree(REPOSITORY / name, self.directory / "roost" / name)
         for name in "package.json", ".gitignore":
             shutil.copy(REPOSITORY / name, self.directory / "roost")
@@ -58,7 +58,7 @@ class ClientTest(DeployTest):
         maps = [*build.glob("C*.build/module.modulemap"), *build.glob("_*Shims.build/module.modulemap")]
         maps += (REPOSITORY / ".build/checkouts").glob("*/Sources/*/include/module.modulemap")
         maps += (REPOSITORY / ".build/checkouts").glob("*/Sources/*/module.modulemap")
-        maps += REPOSITORY.glob("Sources/*/module.modulemap")
+        maps += REPOSITORY.glob("Sources/C/*/module.modulemap")
         for program in *programs, SWIFT_APP:
             (self.directory / "main.swift").write_text(program)
             self.execute(

@@ -18,7 +18,7 @@ class UnicodeTest(unittest.TestCase):
 
         run("swiftc", "-O", "-c", HERE / "unicode.swift")
         run("swiftc", "-o", "full", "unicode.o")
-        run(HERE.parent / "toolchain/link", "trimmed", "unicode.o")
+        run(HERE.parent / "link", "trimmed", "unicode.o")
         full, trimmed = run("./full"), run("./trimmed", LC_ALL="tr_TR.UTF-8", TZ="Asia/Tokyo")
         self.assertGreater(len(full), 150_000)
         for expected, actual in zip(full, trimmed, strict=True):

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { after, afterEach, before, suite, test } from 'node:test'
-import { User } from '../../../Tests/Agreement/user.mjs'
+import { User } from '../../../Tests/System/Agreement/user.mjs'
 import { until } from './support/clients.js'
 import { Cluster, skip } from './support/cluster.js'
 import { Device, eventually } from './support/devices.js'

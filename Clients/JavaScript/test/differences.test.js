@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { differences } from '../../../Tests/Agreement/differences.mjs'
-import { isOfOpenAnswer } from '../../../Tests/Agreement/exceptions.mjs'
-import { snapshotDifferences } from '../../../Tests/Agreement/snapshots.mjs'
+import { differences } from '../../../Tests/System/Agreement/differences.mjs'
+import { isOfOpenAnswer } from '../../../Tests/System/Agreement/exceptions.mjs'
+import { snapshotDifferences } from '../../../Tests/System/Agreement/snapshots.mjs'
 
 test('the agreement fails if a driver leaves out a field that its SDK has', () => {
   const chats = message => ({ c: { summary: {}, messages: [message] } })

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import aiohttp
 
-sys.path.append(str(Path(__file__).resolve().parents[3] / "Tests/Support"))
+sys.path.append(str(Path(__file__).resolve().parents[3] / "Tests/System/Support"))
 
 from local_cluster import ROOST, LocalCluster, authorization, local_nodes, write_cluster_json
 

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { skipUnless } from '../../../../Clients/JavaScript/test/support/skip.js'
 import { untilListening } from './listening.js'
 
-export const skip = skipUnless(!spawnSync('turnserver', ['--version']).error, 'no turnserver: run .ci/install servers')
+export const skip = skipUnless(!spawnSync('turnserver', ['--version']).error, 'no turnserver: run tools/install servers')
 
 const EXAMPLE = new URL('../../../../deploy/coturn/turnserver.conf', import.meta.url)
 

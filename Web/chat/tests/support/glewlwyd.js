@@ -13,7 +13,7 @@ const program = String(spawnSync('sh', ['-c', 'realpath -e "$(command -v glewlwy
 const usr = join(program, '../..')
 const CREATE = 'import sqlite3, sys; sqlite3.connect("db").executescript(open(sys.argv[1]).read())'
 
-export const skip = skipUnless(program, 'no glewlwyd: .ci/install servers')
+export const skip = skipUnless(program, 'no glewlwyd: tools/install servers')
 
 /** A real OpenID provider with its own pages. It insists on PKCE, and on the way in which a client sends its secret. */
 export class Glewlwyd {

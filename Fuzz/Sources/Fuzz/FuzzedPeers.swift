@@ -1,1 +1,0 @@
-../../../Tests/RoostServerTests/Fuzzing/FuzzedPeers.swift

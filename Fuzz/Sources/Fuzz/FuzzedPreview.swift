@@ -1,1 +1,0 @@
-../../../Tests/RoostServerTests/Fuzzing/FuzzedPreview.swift

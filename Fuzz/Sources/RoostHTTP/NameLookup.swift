@@ -1,1 +1,0 @@
-../../../Sources/RoostHTTP/NameLookup.swift

@@ -1,1 +1,0 @@
-../../../Sources/RoostImport/Chat+Threads.swift

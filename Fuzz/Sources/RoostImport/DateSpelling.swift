@@ -1,1 +1,0 @@
-../../../Sources/RoostImport/WhatsApp/DateSpelling.swift

@@ -1,1 +1,0 @@
-../../../Sources/RoostImport/History+Records.swift

@@ -1,1 +1,0 @@
-../../../Sources/RoostImport/Members/MemberTimeline.swift

@@ -1,1 +1,0 @@
-../../../Sources/RoostImport/Members/Roster.swift

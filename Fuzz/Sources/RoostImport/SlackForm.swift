@@ -1,1 +1,0 @@
-../../../Sources/RoostImport/Slack/SlackForm.swift

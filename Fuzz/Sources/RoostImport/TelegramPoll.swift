@@ -1,1 +1,0 @@
-../../../Sources/RoostImport/Telegram/TelegramPoll.swift

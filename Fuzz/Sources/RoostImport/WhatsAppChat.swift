@@ -1,1 +1,0 @@
-../../../Sources/RoostImport/WhatsApp/WhatsAppChat.swift

@@ -1,1 +1,0 @@
-../../../Sources/RoostImport/Input/ZipDirectory.swift

@@ -1,1 +1,0 @@
-../../../Sources/RoostMCP/MCPMessage.swift

@@ -1,1 +1,0 @@
-../../../Sources/RoostMCP/SearchTerms.swift

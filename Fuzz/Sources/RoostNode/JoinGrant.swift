@@ -1,1 +1,0 @@
-../../../Sources/RoostNode/Membership/Ring/JoinGrant.swift

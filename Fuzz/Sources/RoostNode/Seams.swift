@@ -1,1 +1,0 @@
-../../../Sources/RoostNode/Seams/Seams.swift

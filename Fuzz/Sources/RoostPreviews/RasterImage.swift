@@ -1,1 +1,0 @@
-../../../Sources/RoostPreviews/RasterImage.swift

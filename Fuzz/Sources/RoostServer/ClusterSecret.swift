@@ -1,1 +1,0 @@
-../../../Sources/RoostServer/Peer/ClusterSecret.swift

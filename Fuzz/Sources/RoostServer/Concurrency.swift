@@ -1,1 +1,0 @@
-../../../Sources/RoostServer/Run/Concurrency.swift

@@ -1,1 +1,0 @@
-../../../Sources/RoostServer/Mentions/MentionScanner.swift

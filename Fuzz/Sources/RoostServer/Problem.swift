@@ -1,1 +1,0 @@
-../../../Sources/RoostServer/HTTP/Problem.swift

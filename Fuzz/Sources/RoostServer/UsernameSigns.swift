@@ -1,1 +1,0 @@
-../../../Sources/RoostServer/Accounts/UsernameSigns.swift

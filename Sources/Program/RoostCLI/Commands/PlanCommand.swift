@@ -1,0 +1,96 @@
+internal import ArgumentParser
+internal import RoostCluster
+
+struct PlanCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "plan",
+        abstract: "Estimate how many machines a load needs, and how large.",
+        discussion: "docs/operating/sizing.md explains the estimate, and says what it leaves out.")
+
+    private static let usual = Sizing.Load(messagesADay: 0, sessions: 0)
+    private static let visitsADayOfADevice: Double = 20
+
+    @Option(help: "Number of accounts.")
+    var users: Int
+
+    @Option(name: .customLong("messages-a-day"), help: "Messages, edits and reactions of all users together.")
+    var messagesADay: Int
+
+    @Option(
+        name: .customLong("visits-a-day"),
+        help:
+            "How often all users together open the app: a session, a list and a page of history (default: 20 × users)."
+    )
+    var visitsADay: Int?
+
+    @Option(help: "All devices that make those visits in a day, which the cache must hold (default: visits / 20).")
+    var devices: Int?
+
+    @Option(help: "Devices that are connected at the peak (default: a fifth of the users).")
+    var sessions: Int?
+
+    @Option(help: "Devices that get a message, on average.")
+    var receivers = usual.receivers
+
+    @Option(help: "Bytes of content in a message, on average.")
+    var size = Int(usual.contentBytes)
+
+    @Option(help: "Days of messages that the disks must hold.")
+    var days = Int(usual.days)
+
+    @Option(help: "The peak rate of messages and visits, as a multiple of the day's average.")
+    var peak = usual.peak
+
+    @Flag(help: "Clients' TLS ends at a proxy, not at the nodes.")
+    var behindProxy = false
+
+    func run() throws { Console.out(try report()) }
+
+    private func load() throws -> Sizing.Load {
+        func checked(_ option: String, _ value: Double) throws -> Double {
+            guard value >= 1, value <= 1e12 else { throw Failure("\(option) must be 1 to 1000000000000", .usage) }
+            return value
+        }
+        let users = Int(try checked("--users", Double(users)))
+        let visits = try visitsADay.map { try checked("--visits-a-day", Double($0)) }
+        let allVisits: Double = visits ?? Double(users) * Self.visitsADayOfADevice
+        return try Sizing.Load(
+            users: Double(users), messagesADay: checked("--messages-a-day", Double(messagesADay)),
+            visitsADay: allVisits,
+            devices: devices.map { try checked("--devices", Double($0)) } ?? allVisits / Self.visitsADayOfADevice,
+            sessions: checked("--sessions", Double(sessions ?? max(1, users / 5))),
+            receivers: checked("--receivers", receivers), contentBytes: checked("--size", Double(size)),
+            days: checked("--days", Double(days)), peak: checked("--peak", peak), hasTLS: !behindProxy)
+    }
+
+    func report() throws -> String {
+        let load = try load()
+        guard let plan = Sizing.smallest(for: load) else {
+            let limit = Sizing(load, nodes: Sizing.maxNodes).limit.rawValue
+            throw Failure(
+                "this needs more than \(Sizing.maxNodes) nodes, limited by \(limit): "
+                    + "divide the users among several clusters"
+            )
+        }
+        func whole(_ value: Double) -> Int { Int(value.rounded(.up)) }
+        let (memory, disk) = (whole(plan.memoryBytes / 1e9), max(10, whole(plan.diskBytes / 1e9)))
+        return """
+            \(plan.nodes) machines, each with 2 cores, \(memory) GB of memory and \(disk) GB of SSD
+
+            cluster.json   "replication": 3, "partitions": \(plan.partitions)
+            cache          "durability": {"cache_bytes": \(plan.cacheBytes)}
+            peak           \(Words.several(whole(load.messagesASecond), "message")), \
+            \(Words.several(whole(load.messagesASecond * load.receivers), "delivery", "deliveries")) and \
+            \(Words.several(whole(load.visitsASecond), "visit")) a second, \
+            \(Words.several(whole(load.sessions), "session"))
+            whole lists    \(Int((load.wholeListShare * 100).rounded())) % of visits, one a day for each device
+            one node down  each of the others has \(Words.several(whole(plan.sessions), "session")) and uses \
+            \(whole(plan.busyCores * 100)) % of a core
+            idle traffic   \(whole(plan.idleCores * 100)) % of a core on each node, which is included above
+            disk           at most half full after \(days) days; attachments come on top
+            limited by     \(plan.limit.rawValue), at \(whole(plan.share * 100)) % of what the plan allows
+
+            This is an estimate. Check it on your machines with roost bench.
+            """
+    }
+}
