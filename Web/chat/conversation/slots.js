@@ -27,6 +27,23 @@
 /** @type {MessagePart[]} */
 export const messageParts = []
 
+/**
+ * How a message differs from a plain one.
+ * @typedef {object} MessageTraits
+ * @property {string} [alias] This name stands beside the sender's own.
+ * @property {string[]} [remarks] These stand before the time.
+ * @property {number} [foldedLength] This many characters show until the user asks for the rest.
+ * @property {boolean} [hidesQuote]
+ * @property {string} [quoteRoute] The quoted message is not in this list, so a click on the quote goes to this route.
+ * @property {unknown} [topic] Messages of one sender are joined only if they have the same topic.
+ * @property {boolean} [hasFooter] Something stands below the message, so the next one is not joined to it.
+ * @property {boolean} [isRecord] Nobody wrote the message, so it can be neither copied nor forwarded.
+ * @property {boolean} [isQuiet] The unread messages never begin with this one.
+ * @property {boolean} [isNewToSender] The message can be unread although it is the user's own.
+ */
+/** @type {((message: Message, chat: Chat) => MessageTraits | undefined)[]} `traitsOf` merges what these return. */
+export const messageTraits = []
+
 /** @type {((place: HTMLElement, message: Message) => boolean)[]} Each returns whether it has drawn the text itself. */
 export const messageTexts = []
 

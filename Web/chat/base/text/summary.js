@@ -24,6 +24,12 @@ export function textOf({ text, meta }) {
 /** Whether a node refuses to edit a text. That is so for a poll once somebody has voted, or it is closed. */
 export const hasFixedText = ({ poll }) => Boolean(poll?.closed || poll?.counts.some(Boolean))
 
+/**
+ * The message that another one quotes, or null. A reply in a thread points to the root without quoting it.
+ * @param {Pick<import('/client.js').Message, 'replyTo' | 'thread'>} message
+ */
+export const quoteOf = ({ replyTo, thread }) => replyTo && replyTo.seq !== thread ? replyTo : null
+
 /** A message in one line, for lists, quotes and notifications. */
 export function summary(message) {
   if (message.deleted) return t('Message deleted')

@@ -1,5 +1,6 @@
 import { roost } from '../../base/roost.js'
 import { withQuoted } from '../../base/text/mentions.js'
+import { quoteOf } from '../../base/text/summary.js'
 import { current } from '../gone.js'
 import { mentionsAfterEdit } from './mentions-after-edit.js'
 import { peopleFor, withEmoji, withoutReload } from './outgoing.js'
@@ -15,10 +16,10 @@ import { peopleFor, withEmoji, withoutReload } from './outgoing.js'
  * @param {import('../../base/text/mentions.js').Named[]} people
  */
 export async function mentionsOfEdited(message, text, people) {
-  const { conversationId, replyTo, thread, mentions: before } = message
+  const { conversationId, mentions: before } = message
+  const replyTo = quoteOf(message)
   const mentions = mentionsAfterEdit(message, text, people)
-  // A reply in a thread points to the root without quoting it.
-  if (!replyTo || replyTo.seq === thread || before.every(id => mentions.includes(id))) return mentions
+  if (!replyTo || before.every(id => mentions.includes(id))) return mentions
   const quoted = replyTo.message ?? (await roost.fetchMessages(conversationId, [replyTo.seq]).catch(() => []))[0]
   return withQuoted(mentions, before.find(id => id === quoted?.sender.id), roost.me?.id)
 }

@@ -1,13 +1,13 @@
 import { attempt } from '../../base/errors.js'
 import { direction } from '../../base/language.js'
 import { show, withModule } from '../../base/on-demand.js'
-import { roost } from '../../base/roost.js'
-import { routeOf, threadOf } from '../../base/route.js'
+import { routeOf } from '../../base/route.js'
 import { personBehind } from '../../base/text/mentions.js'
 import { arrowKeys } from '../../base/ui/arrow-keys.js'
 import { placeOf } from '../../base/ui/menu.js'
 import { openMessageMenu } from '../message/message-menu.js'
 import { react } from '../message/reacting.js'
+import { traitsOf } from '../message/traits.js'
 import { messagePickers, messageTools } from '../slots.js'
 
 const cannotHover = matchMedia('(hover: none)')
@@ -16,9 +16,8 @@ const cannotHover = matchMedia('(hover: none)')
 export function listenTo(items, list) {
   const showQuoted = message => {
     const { seq, message: quoted } = message.replyTo
-    const target = seq === message.thread ? message : quoted
-    const isElsewhere = target?.thread && target.thread !== list.chat.rootSeq && roost.hasThreads !== false
-    if (isElsewhere) routeOf(list).go(threadOf(target))
+    const { quoteRoute } = traitsOf(message, list.chat)
+    if (quoteRoute) routeOf(list).go(quoteRoute)
     else attempt(list.jumpTo(seq, quoted?.id))
   }
   const showMentioned = (message, text) => {

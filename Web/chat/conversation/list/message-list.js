@@ -234,7 +234,7 @@ export class MessageList extends Follower {
     if (!this.#anchor.atEnd) return
     // A chat that was opened without a connection gets its history late, and what is read of that is not new.
     const known = this.#checkedSeq || (this.chat.readSeq ?? this.chat.conversation.readSeq)
-    const arrived = this.chat.messages.filter(each => each.seq > known && canBeUnread(each, this.chat.conversation))
+    const arrived = this.chat.messages.filter(each => each.seq > known && canBeUnread(each, this.chat))
     this.#checkedSeq = Math.max(this.#checkedSeq, newestSeq(this.chat))
     if (!arrived.length) return
     const isLive = this.#readMark.isWatched && arrived[0].sentAt >= this.#liveSince

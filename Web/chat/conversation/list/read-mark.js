@@ -1,16 +1,15 @@
-import { isReminder } from '../../base/text/saved-note.js'
+import { traitsOf } from '../message/traits.js'
 
 /** So much of a message must be in view: its first line. */
 export const SEEN_PIXELS = 28
 /** No event tells that the page around has uncovered the chat. */
 const LOOK_EVERY_MS = 500
 
-export const canBeUnread = (message, conversation) =>
-  !message.deleted && (!message.mine || isReminder(message, conversation))
+export const canBeUnread = (message, chat) => !message.deleted && (!message.mine || traitsOf(message, chat).isNewToSender)
 
 /** The first loaded message that one has not read. */
-export const firstUnread = ({ messages, conversation }) => messages
-  .find(each => each.seq > conversation.readSeq && canBeUnread(each, conversation) && !(each.call && each.silent))
+export const firstUnread = chat => chat.messages
+  .find(each => each.seq > chat.conversation.readSeq && canBeUnread(each, chat) && !traitsOf(each, chat).isQuiet)
 
 /** Whether the unread messages may begin before those that are loaded. */
 export const hasEarlierUnread = chat =>

@@ -4,7 +4,7 @@ import { addressOf, placeOfMessage } from '../../base/route.js'
 import { namesakesIn, sentencesOf } from '../../base/text/events.js'
 import { day, exact, sameDay } from '../../base/text/time.js'
 
-/** @typedef {import('/client.js').ConversationEvent | import('/client.js').PinChange} Happening */
+/** @typedef {import('/client.js').ConversationEvent & { target?: number }} Happening */
 
 /** A line between the messages: who joined or left, or changed what. */
 export class ChatEvent extends HTMLElement {
@@ -32,10 +32,10 @@ export class ChatEvent extends HTMLElement {
 }
 
 /**
- * A line about a message leads to it.
+ * A line about a message leads to it. Such an event has the message's `seq` as its `target`.
  * @param {Happening} event @param {string} sentence
  */
-const linked = (event, sentence) => event.kind !== 'pin' ? sentence
+const linked = (event, sentence) => !event.target ? sentence
   : element('a', { href: addressOf(placeOfMessage({ ...event, seq: event.target })) }, sentence)
 
 customElements.define('roost-event', ChatEvent)

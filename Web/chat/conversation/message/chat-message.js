@@ -4,7 +4,6 @@ import { t } from '../../base/language.js'
 import { copy } from '../../base/markup.js'
 import { withModule } from '../../base/on-demand.js'
 import { roost } from '../../base/roost.js'
-import { foldedLength } from '../../base/text/fold.js'
 import { isEmoji } from '../../base/text/parse.js'
 import { richText } from '../../base/text/rich-text.js'
 import { bareNameOf, isText, nameOf, summary, textOf, wordsReady } from '../../base/text/summary.js'
@@ -13,6 +12,7 @@ import { drawThumbnail } from '../attachments/message-file.js'
 import { hueOf } from '../people/avatar.js'
 import { writeName } from '../people/people.js'
 import { messageMarks, messageParts, messageTexts, messageTools } from '../slots.js'
+import { traitsOf } from './traits.js'
 
 const TOGETHER_MS = 5 * 60_000
 const LONG = 2000
@@ -21,16 +21,16 @@ const STATES = {
   sending: t('Waiting to be sent'), sent: t('Sent'), delivered: t('Delivered'), read: t('Read'), failed: t('Not sent'),
 }
 
-const goesOn = (before, message) =>
-  !before.kind && before.sender.id === message.sender.id && message.sentAt - before.sentAt < TOGETHER_MS &&
-  before.thread === message.thread && !before.replies && senderOf(before) === senderOf(message)
-
-/** A hook's payload may name a user. That stands only beside the hook's own name, so it forges no sender. */
-function senderOf({ sender, meta }) {
-  const other = sender.bot && typeof meta?.username === 'string' && meta.username
-  const isNews = other && other.toLowerCase() !== sender.name.toLowerCase()
-  return isNews ? `\u2068${bareNameOf(sender)}\u2069 · \u2068${other}\u2069` : bareNameOf(sender)
+function goesOn(before, message, traits, chat) {
+  if (before.kind || before.sender.id !== message.sender.id) return false
+  const earlier = traitsOf(before, chat)
+  return message.sentAt - before.sentAt < TOGETHER_MS && earlier.topic === traits.topic && !earlier.hasFooter &&
+    senderOf(before, earlier) === senderOf(message, traits)
 }
+
+/** An alias stands only beside the sender's own name, so it forges no sender. */
+const senderOf = ({ sender }, { alias = '' }) =>
+  alias ? `\u2068${bareNameOf(sender)}\u2069 · \u2068${alias}\u2069` : bareNameOf(sender)
 
 /** One message. What it is depends on itself and on the one before it: a day begins, or somebody goes on. */
 export class ChatMessage extends HTMLElement {
@@ -44,7 +44,6 @@ export class ChatMessage extends HTMLElement {
   /** `place` is `{ before, unread, group, canSend, names, chat }`: the message before, whether unread ones begin here … */
   show(message, place) {
     const { before, unread, group, canSend, date } = place
-    const isInThread = Boolean(place.chat.rootSeq)
     const drawn = this.#drawn
     const names = place.names(message).join('\n')
     this.#parts ??= this.#build()
@@ -53,10 +52,11 @@ export class ChatMessage extends HTMLElement {
     for (const part of messageParts) this.#drawOnDemand(part, place.chat, message)
     const isSame = drawn.message === message && drawn.names === names && drawn.date === date
     if (isSame && drawn.before === before && drawn.unread === unread) return
-    this.#drawn = { message, before, unread, names, date, isInThread, isRoot: message.seq === place.chat.rootSeq }
+    const traits = traitsOf(message, place.chat)
+    this.#drawn = { message, before, unread, names, date, traits }
 
     const newDay = !before || !sameDay(before.sentAt, message.sentAt)
-    const joined = !newDay && !unread && goesOn(before, message)
+    const joined = !newDay && !unread && goesOn(before, message, traits, place.chat)
     const introduced = group && !message.mine && !joined
     this.#parts.day.hidden = !newDay
     if (newDay) write(this.#parts.day, day(message.sentAt, roost.now()))
@@ -69,12 +69,12 @@ export class ChatMessage extends HTMLElement {
     this.classList.toggle('failed', message.state === 'failed')
     this.#parts.avatar.hidden = this.#parts.sender.hidden = !introduced
     this.#spokenSender.hidden = introduced
-    this.#spokenSender.dataset.sender = `${message.mine ? t('You') : senderOf(message)}:`
+    this.#spokenSender.dataset.sender = `${message.mine ? t('You') : senderOf(message, traits)}:`
     if (introduced) {
       this.#parts.avatar.show(message.sender)
       this.#parts.avatar.ariaLabel = nameOf(message.sender)
       this.#parts.avatar.dataset.person = this.#parts.sender.dataset.person = message.sender.id
-      writeName(this.#parts.sender, senderOf(message), message.sender)
+      writeName(this.#parts.sender, senderOf(message, traits), message.sender)
       this.#parts.sender.style.setProperty('--hue', hueOf(message.sender.id))
     }
     if (!isSame) this.#drawMessage(message, drawn, names, place.chat)
@@ -118,16 +118,13 @@ export class ChatMessage extends HTMLElement {
     if (message.streaming) this.#limit = Infinity
     this.ariaBusy = message.streaming || null
     this.classList.toggle('interrupted', message.interrupted)
-    const color = message.meta?.color
-    const hasBar = typeof color === 'string' && /^#([\da-f]{3}){1,2}$/i.test(color)
-    this.#parts.bubble.style.borderInlineStart = hasBar ? `4px solid ${color}` : ''
     this.#drawQuote(message)
     // A reaction must not close what somebody has unfolded, nor end their selection.
     const isOther = ['text', 'type', 'deleted', 'streaming'].some(key => message[key] !== drawn.message?.[key])
     if (isOther || names !== drawn.names) this.#drawText(message, names ? names.split('\n') : [])
     this.#parts.forwarded.hidden = !message.forwarded || message.deleted
     this.#drawFiles(message)
-    write(this.#parts.remark, remark(message))
+    write(this.#parts.remark, remark(message, this.#drawn.traits))
     write(this.#parts.time, clock(message.sentAt))
     this.#parts.time.hidden = Boolean(message.waiting)
     this.#parts.time.title = exact(message.sentAt)
@@ -146,7 +143,7 @@ export class ChatMessage extends HTMLElement {
       !shownParts.some(part => part.hasTextAsTitle)
     this.classList.toggle('emoji', readable && isAlone && isEmoji(message.text))
     if (!readable) return write(text, summary(message))
-    const limit = this.#drawn.isRoot && this.#limit === LONG ? foldedLength(message.text) : this.#limit
+    const limit = this.#limit === LONG ? this.#drawn.traits.foldedLength ?? LONG : this.#limit
     if (messageTexts.some(draw => draw(text, message))) return
     if (message.type !== 'markdown') return drawPlain(text, message, names, limit)
     // The parser answers later, so it gets an element of its own, which leaves the page with a deleted message.
@@ -158,9 +155,8 @@ export class ChatMessage extends HTMLElement {
     if (!view.className) fallBack()
   }
 
-  #drawQuote({ replyTo, thread, deleted }) {
-    // A reply that quotes nothing else answers its root, which needs no mention inside the thread.
-    this.#parts.quote.hidden = !replyTo || deleted || (this.#drawn.isInThread && replyTo.seq === thread)
+  #drawQuote({ replyTo, deleted }) {
+    this.#parts.quote.hidden = !replyTo || deleted || Boolean(this.#drawn.traits.hidesQuote)
     wordsReady(replyTo?.message)?.then(() => this.#drawQuote(this.message))
     const sender = replyTo?.message?.sender
     this.#parts.quote.classList.toggle('named', Boolean(sender))
@@ -207,12 +203,10 @@ function drawPlain(root, message, names, limit) {
   root.append('…', element('button', { type: 'button', className: 'link', onclick: all }, t('Read more')))
 }
 
-function remark({ state, error, waiting, deleted, pinned, editedAt, interrupted, attachments, agent }) {
+function remark({ state, error, waiting, deleted, editedAt, interrupted, attachments }, { remarks }) {
   if (state === 'failed') return explain(error, attachments.some(file => !file.id) ? 'upload' : 'send')
   if (waiting) return t('Slow mode: waiting until {time}', { time: toTheSecond(waiting.until) })
-  const via = agent && t('via {name}', { name: agent })
-  return [via, pinned && t('Pinned'), editedAt && !deleted && t('Edited'), interrupted && t('Interrupted')]
-    .filter(Boolean).join(' · ')
+  return [...remarks, editedAt && !deleted && t('Edited'), interrupted && t('Interrupted')].filter(Boolean).join(' · ')
 }
 
 customElements.define('roost-message', ChatMessage)

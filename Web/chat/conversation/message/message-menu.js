@@ -12,6 +12,7 @@ import { closeWith } from '../close-with.js'
 import { current, isInMain } from '../gone.js'
 import { messageMenu, messageOriginals } from '../slots.js'
 import { FAVOURITES, react } from './reacting.js'
+import { traitsOf } from './traits.js'
 
 /** All that one may do to a message: reactions first, the rest by how often it is wanted. */
 export function openMessageMenu(list, message, place) {
@@ -31,7 +32,8 @@ function entries(list, message, place) {
   const reply = () => list.tell('reply', message)
   const edit = () => list.tell('edit', message)
   const { text } = messageOriginals.map(({ toCopy }) => toCopy(message)).find(Boolean) ?? message
-  const copy = text && !message.call && ['copy', t('Copy text'), () => copyText(text)]
+  const { isRecord } = traitsOf(message, chat)
+  const copy = text && !isRecord && ['copy', t('Copy text'), () => copyText(text)]
   const voice = message.attachments.find(file => kindOf(file) === 'voice')
   const download = voice &&
     ['download', t('Download'), () => show('conversation/attachments/viewer.js', voice, chat, message)]
@@ -57,7 +59,7 @@ function entries(list, message, place) {
     there && !silencedUntil && reactions(chat, message, place),
     there && chat.conversation.canSend && ['reply', t('Reply'), reply],
     ...added(messageMenu.afterReply),
-    isWhole && !message.call && !routeOf().isFixed &&
+    isWhole && !isRecord && !routeOf().isFixed &&
       ['forward', t('Forward'), () => show('conversation/dialogs/forward.js', chat, message)],
     ...added(messageMenu.afterForward),
     ...added(messageMenu.content),

@@ -3,9 +3,13 @@ import { t } from '../../base/language.js'
 import { preloads, show, withModule } from '../../base/on-demand.js'
 import { roost } from '../../base/roost.js'
 import { isGroup } from '../../base/text/summary.js'
-import { frameExtensions, messageParts, pageExtensions, pageTitles, viewExtensions } from '../../conversation/slots.js'
+import {
+  frameExtensions, messageParts, messageTraits, pageExtensions, pageTitles, viewExtensions,
+} from '../../conversation/slots.js'
 
 messageParts.push({ name: 'call', module: 'features/calls/line.js', replacesText: true })
+
+messageTraits.push(({ call, silent }) => call ? { isRecord: true, isQuiet: silent } : undefined)
 
 viewExtensions.push(view => {
   const call = (/** @type {boolean} */ hasVideo) =>

@@ -9,7 +9,7 @@ import { SCHEDULED_EDIT, draftKeys } from '../../conversation/drafts.js'
 import { mayWriteTo } from '../../conversation/rights.js'
 import {
   attachMenu, composerExtensions, frameExtensions, messageMarks, messageMenu, messageOriginals, messageTexts,
-  rowQuotes, searchSources,
+  messageTraits, rowQuotes, searchSources,
 } from '../../conversation/slots.js'
 import { schedulingEntries, withScheduling } from './scheduled/composer.js'
 
@@ -29,6 +29,8 @@ messageMenu.afterForward.push((message, chat) => {
     ['bell', t('Remind me'), () => show('features/later/scheduled/remind.js', message)],
   ]
 })
+
+messageTraits.push((message, { conversation }) => ({ isNewToSender: isReminder(message, conversation) }))
 
 messageMarks.push((item, { conversation }) => {
   const label = item.querySelector('.bubble > .reminder')

@@ -1,7 +1,7 @@
 import { attempt } from '../../base/errors.js'
 import { t } from '../../base/language.js'
 import { preloads, show } from '../../base/on-demand.js'
-import { chatMenu, groupTiles, messageMenu, viewExtensions } from '../../conversation/slots.js'
+import { chatMenu, groupTiles, messageMenu, messageTraits, viewExtensions } from '../../conversation/slots.js'
 import { followPins } from './follow.js'
 
 /** @param {import('/client.js').Chat} chat */
@@ -11,6 +11,8 @@ messageMenu.afterEdit.push((message, chat) => [
   !message.deleted && !chat.conversation.silencedUntil &&
     ['pin', message.pinned ? t('Unpin') : t('Pin'), () => attempt(chat.pin(message, !message.pinned))],
 ])
+
+messageTraits.push(({ pinned }) => pinned ? { remarks: [t('Pinned')] } : undefined)
 
 chatMenu.push(chat => [['pin', t('Pinned messages'), () => showPinned(chat)]])
 

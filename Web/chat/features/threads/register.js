@@ -5,9 +5,11 @@ import { roost } from '../../base/roost.js'
 import { routeOf, threadOf } from '../../base/route.js'
 import { drawThreadCount } from '../../conversation/rows.js'
 import {
-  chatFilters, frameExtensions, listExtensions, messageMarks, messageMenu, messageTools, viewExtensions,
+  chatFilters, frameExtensions, listExtensions, messageMarks, messageMenu, messageTools, messageTraits,
+  viewExtensions,
 } from '../../conversation/slots.js'
 import { followRootless } from './rootless.js'
+import { threadTraits } from './traits.js'
 
 /** @param {import('/client.js').Message} message @param {HTMLElement} list */
 const openThread = (message, list) => routeOf(list).go(threadOf(message))
@@ -24,6 +26,8 @@ messageMenu.afterReply.push((message, chat, list) => [
   mayReplyInThread(message, chat) && roost.hasThreads !== false &&
     ['thread', t('Reply in thread'), () => openThread(message, list)],
 ])
+
+messageTraits.push(threadTraits)
 
 messageMarks.push((item, chat, previous) => {
   const { replies, thread } = item.message
