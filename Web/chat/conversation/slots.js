@@ -2,7 +2,7 @@
 // them without knowing who did. Within a slot, features come in the order of the list of features.
 
 /**
- * @typedef {import('/client.js').Chat & { rootSeq?: number }} Chat A thread has the `seq` of its root.
+ * @typedef {import('/client.js').Chat & ChatTraits & { rootSeq?: number }} Chat A thread has the `seq` of its root.
  * @typedef {import('/client.js').Conversation} Conversation
  * @typedef {import('/client.js').Message} Message
  * @typedef {import('./chat-view.js').ChatView} ChatView
@@ -12,6 +12,13 @@
  * @typedef {import('./message/chat-message.js').ChatMessage} ChatMessage
  * @typedef {[icon: string, label: string, run: () => unknown]} MenuEntry
  * @typedef {(MenuEntry | false | 0 | '' | null | undefined)[]} MenuEntries A menu leaves out the falsy ones.
+ */
+
+/**
+ * A feature may give a list and a composer a chat of its own making, with these properties.
+ * @typedef {object} ChatTraits
+ * @property {boolean} [isPartial] The chat has only some of its conversation's messages, and may lack the last one.
+ * @property {boolean} [isReadFromTop] The list opens at its top, and does not follow its end.
  */
 
 // A message.

@@ -18,8 +18,8 @@ import { ScrollAnchor } from './scroll-anchor.js'
 const PAUSE_AFTER_FAILURE_MS = 3000
 
 /**
- * The messages of a chat or a thread, as far as they are near the view. Tells by `reply` and `edit` what is to be
- * written. `ListNavigator` moves the view to other messages.
+ * The messages of a chat, as far as they are near the view. Tells by `reply` and `edit` what is to be written, and by
+ * `opening` that a listener may still choose where a chat opens. `ListNavigator` moves the view to other messages.
  */
 export class MessageList extends Follower {
   chat
@@ -130,9 +130,9 @@ export class MessageList extends Follower {
     this.#anchor.toEnd()
     this.#reportChange()
     this.#draw()
-    if (this.#isLoneRoot) this.#anchor.toStart()
+    if (chat.isReadFromTop) this.#anchor.toStart()
     else if (place) this.#returnTo(place)
-    else this.revealRoot()
+    else this.tell('opening')
     this.#moved()
     this.#leave = chat.on('change', () => {
       this.#reportChange()
@@ -158,12 +158,15 @@ export class MessageList extends Follower {
     this.#anchor.restore(this.elementOf(message), offset)
   }
 
-  /** A thread opens at the top of its root, if its first unread reply is in view from there. */
-  revealRoot() {
-    const [root, unread] = [this.#items.firstElementChild, this.elementOf(this.#unread)]
-    if (!unread || !this.chat.rootSeq || root.message.seq !== this.chat.rootSeq) return
-    const distance = unread.getBoundingClientRect().top - root.getBoundingClientRect().top
-    if (distance < 0.8 * this.#view.clientHeight) this.#anchor.to(root, 1)
+  /**
+   * Puts an item at the top of the view, if the first unread message is in view from there.
+   * @param {Element} item
+   */
+  revealWithUnread(item) {
+    const unread = this.elementOf(this.#unread)
+    if (!unread) return
+    const distance = unread.getBoundingClientRect().top - item.getBoundingClientRect().top
+    if (distance < 0.8 * this.#view.clientHeight) this.#anchor.to(item, 1)
   }
 
   /** `withLines` takes the chat's timeline, and returns it with the lines that belong into it. */
@@ -182,8 +185,8 @@ export class MessageList extends Follower {
   }
 
   #chooseStandIn() {
-    const { messages, hasOlder, rootSeq, conversation: { lastMessage } } = this.chat
-    if (!hasOlder || rootSeq || !lastMessage || messages.some(({ seq }) => seq)) this.#standIn = undefined
+    const { messages, hasOlder, isPartial, conversation: { lastMessage } } = this.chat
+    if (!hasOlder || isPartial || !lastMessage || messages.some(({ seq }) => seq)) this.#standIn = undefined
     // A message that waits to be sent is in the timeline, and the one before it stays.
     else if (!messages.some(({ id }) => id === lastMessage.id)) this.#standIn = lastMessage
   }
@@ -278,7 +281,7 @@ export class MessageList extends Follower {
     this.#height.releaseIfSent(this.chat)
     this.#navigator.drawUnread(conversation.unread)
     this.#anchor.isGrowing = timeline.slice(start, end).some(({ streaming }) => streaming)
-    this.#anchor.follows = end === timeline.length && !hasNewer && !this.#isLoneRoot
+    this.#anchor.follows = end === timeline.length && !hasNewer && !this.chat.isReadFromTop
     this.#anchor.hold()
   }
 
@@ -288,13 +291,10 @@ export class MessageList extends Follower {
     return [...mentioned.flatMap(({ name, username }) => [name, username]), ...everybody]
   }
 
-  /** A thread without replies is read from the top of its root, however long that is. */
-  get #isLoneRoot() { return this.chat.timeline.length === 1 && this.chat.timeline[0].seq === this.chat.rootSeq }
-
   #moved() {
     if (!this.chat) return
     const first = this.entryOf(this.#anchor.firstInView())
-    this.#navigator.drawArrow(first?.seq, this.#isLoneRoot)
+    this.#navigator.drawArrow(first?.seq, Boolean(this.chat.isReadFromTop))
     for (const each of this.#extensions) each.move?.(first?.sentAt, this.#anchor.atEnd)
     this.#chooseTabStop()
     this.#readMark.update()

@@ -19,7 +19,7 @@ function stored() {
   }
 }
 
-/** The places from before this page updated itself, by the id of their chat or the key of their thread. */
+/** The places from before this page updated itself, by the id of their chat. */
 export const placesBeforeUpdate = new Map(stored())
 inTab.removeItem(KEY)
 

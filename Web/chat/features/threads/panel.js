@@ -12,7 +12,7 @@ import { roost } from '../../base/roost.js'
 import { addressOf, routeOf } from '../../base/route.js'
 import { titleOf } from '../../base/text/summary.js'
 import { note } from '../../base/ui/notes.js'
-import { keepRootRevealed } from './reveal-root.js'
+import { keepRootRevealed, revealRoot } from './reveal-root.js'
 import { asChat } from './thread-chat.js'
 
 /**
@@ -81,6 +81,7 @@ export class ThreadPanel extends Follower {
     this.#follow.addEventListener('click', () => attempt(this.#thread?.follow(!this.#thread.following)))
     this.#retry.addEventListener('click', () => this.#open())
     this.#composer.addEventListener('sent', () => this.#list.chat && this.#list.toLatest())
+    this.#list.addEventListener('opening', () => revealRoot(this.#list))
     this.#list.addEventListener('reply', ({ detail }) => this.#composer.reply(detail))
     this.#list.addEventListener('edit', ({ detail }) => this.#composer.edit(detail))
     this.untilRemoved(

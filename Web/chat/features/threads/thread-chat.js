@@ -23,7 +23,7 @@ export function asChat(chat, thread) {
     if (!states.has(state)) states.set(state, chatState(state, thread.seq))
     return states.get(state)
   }
-  return new Proxy(/** @type {any} */ ({ id: thread.key, getSnapshot }), {
+  return new Proxy(/** @type {any} */ ({ id: thread.key, isPartial: true, getSnapshot }), {
     get(own, name) {
       const owner = [own, getSnapshot(), thread].find(each => name in each) ?? chat
       const value = owner[name]
@@ -39,5 +39,7 @@ function chatState(state, rootSeq) {
   // The root is read in the chat, and nothing is unread in a thread that the user does not follow.
   const readSeq = Math.max(state.readSeq, rootSeq)
   const conversation = { ...state.conversation, readSeq: following ? readSeq : Infinity, unread }
-  return { ...state, readSeq, rootSeq, messages, timeline: messages, conversation }
+  // A thread without replies is read from the top of its root, however long that is.
+  const isReadFromTop = messages.length === 1 && messages[0].seq === rootSeq
+  return { ...state, readSeq, rootSeq, isReadFromTop, messages, timeline: messages, conversation }
 }
