@@ -19,17 +19,19 @@
  * @typedef {object} ChatTraits
  * @property {boolean} [isPartial] The chat has only some of its conversation's messages, and may lack the last one.
  * @property {boolean} [isReadFromTop] The list opens at its top, and does not follow its end.
+ * @property {(draft: Draft) => import('/client.js').Draft} [sendOptions] Returns what each message of a draft gets.
  */
 
 // A message.
 
 /**
  * @typedef {object} MessagePart
- * @property {keyof Message} name The part shows in messages that have this property.
+ * @property {keyof Message} name The part shows in messages that have this property, and is sent if a draft has it.
  * @property {string} module It loads with the first such message, and exports `draw(place, chat, message)`.
  * @property {boolean} [isAboveText]
  * @property {boolean} [hasTextAsTitle] The text keeps its size even if it is only an emoji.
  * @property {boolean} [replacesText] The message needs no text that the page can show.
+ * @property {boolean} [isNotStored] An unfinished edit stores its message without this part.
  */
 /** @type {MessagePart[]} */
 export const messageParts = []

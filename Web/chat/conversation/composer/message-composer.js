@@ -33,7 +33,7 @@ export class MessageComposer extends Follower {
   #checkedNames
 
   connectedCallback() {
-    const { input, cancel, emoji, attach, tray, also } = this.#parts
+    const { input, cancel, emoji, attach, tray } = this.#parts
     this.#extensions = composerExtensions.map(extend => extend(this))
     this.querySelector('form').addEventListener('submit', event => {
       event.preventDefault()
@@ -53,7 +53,6 @@ export class MessageComposer extends Follower {
       this.#grow()
       this.focus()
     })
-    also.addEventListener('change', () => keepDraft(this.#chat.id, { alsoInMain: also.checked }))
     this.untilRemoved(...followDrafts(id => id === this.#chat?.id && this.restore()))
     this.untilRemoved(...this.#editor.follow())
   }
@@ -83,10 +82,9 @@ export class MessageComposer extends Follower {
   restore() {
     if (this.#about.editing) return
     if (this.#chat) takeOverDraft(this.#chat.conversation)
-    const { text, replyTo, files, asFiles, alsoInMain } = draftOf(this.#chat?.id)
+    const { text, replyTo, files, asFiles } = draftOf(this.#chat?.id)
     this.#about.replyTo = replyTo
     this.#parts.tray.show(files, asFiles)
-    this.#parts.also.checked = alsoInMain
     this.#fill(text)
     this.draw()
   }
@@ -100,7 +98,6 @@ export class MessageComposer extends Follower {
     if (!this.#chat) return
     this.#followUnsent()
     this.querySelector('form').hidden = !this.#chat.conversation.canSend
-    this.#parts.also.parentElement.hidden = !this.#chat.rootSeq || this.isEditing
     drawNotices(this.#parts, this.#chat.conversation)
     for (const each of this.#extensions) each.draw?.(this.#chat)
   }

@@ -7,16 +7,15 @@ import { EVERYBODY, MAX_MENTIONS, allNamedIn, mentionsIn, withQuoted } from '../
 import { ask } from '../../base/ui/ask.js'
 import { note } from '../../base/ui/notes.js'
 import { forSending } from '../attachments/photo.js'
-import { afterSending } from '../slots.js'
+import { afterSending, messageParts } from '../slots.js'
 import { UnstartedChat } from '../unstarted-chat.js'
 import { withOutsiders } from './outsiders.js'
 
 /**
- * @typedef {import('/client.js').Chat} Chat
+ * @typedef {import('../slots.js').Chat} Chat
  * @typedef {import('/client.js').Message} Message
  * @typedef {import('../gone.js').Reference & { senderId?: string }} Quoted
- * @typedef {{ text: string, replyTo: Quoted | null, files: File[], asFiles?: boolean }
- *   & Pick<import('/client.js').Draft, 'poll' | 'preview' | 'alsoInMain'> & Record<string, any>} Draft
+ * @typedef {{ text: string, replyTo: Quoted | null, files: File[], asFiles?: boolean } & Record<string, any>} Draft
  *   Extensions may keep properties of their own in it.
  */
 
@@ -111,17 +110,19 @@ export function send(chat, draft) {
 
 /** @param {Chat | UnstartedChat} shown @param {Draft} draft */
 async function handOver(shown, draft) {
-  const { replyTo, files, asFiles, poll, preview, alsoInMain } = draft
+  const { replyTo, files, asFiles } = draft
   const text = await withEmoji(draft.text)
   const outgoing = await prepareFiles({ files, asFiles })
   if (!outgoing) return false
+  /** @type {Chat} */
   const chat = shown instanceof UnstartedChat ? await shown.start() : shown
   const mentions = await mentionsFor(chat, text, replyTo)
-  const original = asFiles
+  const options = { ...chat.sendOptions?.(draft), original: asFiles }
+  const parts = Object.fromEntries(messageParts.map(({ name }) => [name, draft[name]]))
   // A caption stands below its files, so it goes with the last of them.
-  while (outgoing.length > MAX_FILES) chat.send({ alsoInMain, original, files: outgoing.splice(0, MAX_FILES) })
+  while (outgoing.length > MAX_FILES) chat.send({ ...options, files: outgoing.splice(0, MAX_FILES) })
   const sent = chat.send({
-    text, poll, preview, alsoInMain, original, files: outgoing, mentions,
+    ...options, ...parts, text, files: outgoing, mentions,
     replyTo: /** @type {Message | null} */ (replyTo) ?? undefined,
   })
   const finished = Promise.allSettled(afterSending.map(run => run(chat, { ...draft, text }, sent)))

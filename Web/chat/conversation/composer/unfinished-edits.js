@@ -2,6 +2,7 @@ import { listen } from '../../base/dom.js'
 import { roost } from '../../base/roost.js'
 import { keep, onDevice } from '../../base/storage.js'
 import { EDIT_KEY, addToDraft } from '../drafts.js'
+import { messageParts } from '../slots.js'
 
 // The code that sends an edit is loaded as soon as one begins, since the connection may be gone by its end.
 export { edit } from './send-edit.js'
@@ -11,7 +12,7 @@ export { edit } from './send-edit.js'
 /** With more chats than this, the edit that was left alone the longest becomes a part of its chat's draft. */
 const MAX_EDITS = 50
 
-/** @type {Map<string, Edit & { userId?: string }>} The edits that are typed and not sent, by chat or thread. */
+/** @type {Map<string, Edit & { userId?: string }>} The edits that are typed and not sent, by chat. */
 const edits = new Map()
 for (const key of Object.keys(onDevice)) if (key.startsWith(EDIT_KEY)) loadEdit(key.slice(EDIT_KEY.length))
 
@@ -27,11 +28,14 @@ function loadEdit(chatId) {
 }
 
 /**
- * Files, previews and quoted words are left out, so that they do not outlast their messages.
+ * Files, quoted words and some parts are left out, so that they do not outlast their messages.
  * @param {Edit} edit
  */
-const serialize = edit => JSON.stringify(edit, (key, value) =>
-  key === 'replyTo' ? value && { seq: value.seq } : key === 'attachments' ? [] : key === 'preview' ? null : value)
+const serialize = edit => JSON.stringify(edit, (key, value) => {
+  if (key === 'replyTo') return value && { seq: value.seq }
+  if (key === 'attachments') return []
+  return messageParts.some(({ name, isNotStored }) => isNotStored && name === key) ? null : value
+})
 
 // Another tab may change, send or discard an edit that this tab has too.
 listen(globalThis, 'storage', (/** @type {StorageEvent} */ { key, oldValue }) => {

@@ -7,7 +7,7 @@ import { afterSending, composerExtensions, messageMenu, messageParts } from '../
 /** @param {string} text */
 const mayHaveLink = text => /:\/\/|www\./i.test(text)
 
-messageParts.push({ name: 'preview', module: 'features/previews/card.js', isAboveText: true })
+messageParts.push({ name: 'preview', module: 'features/previews/card.js', isAboveText: true, isNotStored: true })
 
 messageMenu.afterEdit.push((message, chat) => [
   message.mine && message.preview && chat.conversation.canSend &&

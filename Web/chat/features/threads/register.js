@@ -5,9 +5,10 @@ import { roost } from '../../base/roost.js'
 import { routeOf, threadOf } from '../../base/route.js'
 import { drawThreadCount } from '../../conversation/rows.js'
 import {
-  chatFilters, frameExtensions, listExtensions, messageMarks, messageMenu, messageTools, messageTraits,
-  viewExtensions,
+  chatFilters, composerExtensions, frameExtensions, listExtensions, messageMarks, messageMenu, messageTools,
+  messageTraits, viewExtensions,
 } from '../../conversation/slots.js'
+import { withAlsoInMain } from './also-in-main.js'
 import { followRootless } from './rootless.js'
 import { threadTraits } from './traits.js'
 
@@ -38,6 +39,8 @@ messageMarks.push((item, chat, previous) => {
 })
 
 listExtensions.push(list => ({ locate: seq => show('features/threads/locate.js', list, seq) }))
+
+composerExtensions.push(withAlsoInMain)
 
 viewExtensions.push(view => {
   const count = element('button', {

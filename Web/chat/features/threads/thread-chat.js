@@ -23,7 +23,7 @@ export function asChat(chat, thread) {
     if (!states.has(state)) states.set(state, chatState(state, thread.seq))
     return states.get(state)
   }
-  return new Proxy(/** @type {any} */ ({ id: thread.key, isPartial: true, getSnapshot }), {
+  return new Proxy(/** @type {any} */ ({ id: thread.key, isPartial: true, getSnapshot, sendOptions }), {
     get(own, name) {
       const owner = [own, getSnapshot(), thread].find(each => name in each) ?? chat
       const value = owner[name]
@@ -31,6 +31,9 @@ export function asChat(chat, thread) {
     },
   })
 }
+
+/** @param {import('../../conversation/slots.js').Draft} draft */
+const sendOptions = ({ alsoInMain }) => ({ alsoInMain })
 
 /** @param {ThreadState} state @param {number} rootSeq */
 function chatState(state, rootSeq) {
