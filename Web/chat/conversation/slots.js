@@ -28,7 +28,7 @@
  * @typedef {object} MessagePart
  * @property {keyof Message} name The part shows in messages that have this property, and is sent if a draft has it.
  * @property {string} module It loads with the first such message, and exports `draw(place, chat, message)`.
- * @property {boolean} [isAboveText]
+ * @property {boolean} [isAboveText] The part has the size of a card, even before its module has loaded.
  * @property {boolean} [hasTextAsTitle] The text keeps its size even if it is only an emoji.
  * @property {boolean} [replacesText] The message needs no text that the page can show.
  * @property {boolean} [isNotStored] An unfinished edit stores its message without this part.

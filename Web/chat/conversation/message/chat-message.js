@@ -90,6 +90,7 @@ export class ChatMessage extends HTMLElement {
     for (const { name, isAboveText } of messageParts) {
       const place = element('div', { hidden: true })
       place.dataset.part = name
+      place.classList.toggle('above-text', Boolean(isAboveText))
       this.querySelector(isAboveText ? '.body' : '.meta').before(place)
     }
     for (const { name, label } of messageTools) {

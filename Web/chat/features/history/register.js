@@ -10,6 +10,7 @@ listExtensions.push(list => {
   let date
   let isRequested = false
   list.untilRemoved(roost.on('status', () => { isRequested = false }))
+  list.classList.add('pressable-days')
   list.items.addEventListener('click', (/** @type {{ target: Element }} */ { target }) => {
     if (target.matches('.day')) show('features/history/go-to-day.js', list, list.entryOf(target.parentNode)?.sentAt)
   })

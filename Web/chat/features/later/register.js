@@ -36,7 +36,8 @@ messageMarks.push((item, { conversation }) => {
   const label = item.querySelector('.bubble > .reminder')
   if (item.message.deleted || !isReminder(item.message, conversation)) label?.remove()
   else if (!label) {
-    item.querySelector('.forwarded')?.after(element('small', { className: 'reminder' }, icon('bell'), t('Reminder')))
+    const headline = element('small', { className: 'headline reminder' }, icon('bell'), t('Reminder'))
+    item.querySelector('.forwarded')?.after(headline)
   }
   loaded.get(MARKS)?.drawMarks(item)
 })

@@ -7,6 +7,8 @@ import { BARS, peaks, waveform } from '../../conversation/attachments/waveform.j
 
 /** @typedef {(recording: import('/client.js').Attachment, isToBeSent: boolean) => void} Keep */
 
+export const styles = 'features/voice-notes/recorder.css'
+
 const MAX_SECONDS = 30 * 60
 const LISTEN_EVERY_MS = 50
 const KEPT_LEVELS = 64
@@ -42,6 +44,7 @@ class Recorder extends Follower {
   }
 
   async connectedCallback() {
+    this.classList.add('replaces-form')
     const discard = this.#button('delete', t('Discard'), 'discard')
     this.#stop.disabled = this.#send.disabled = true
     this.append(discard, this.#time, this.#wave, this.#stop, this.#send)
