@@ -5,7 +5,8 @@ export const SEEN_PIXELS = 28
 /** No event tells that the page around has uncovered the chat. */
 const LOOK_EVERY_MS = 500
 
-export const canBeUnread = (message, chat) => !message.deleted && (!message.mine || traitsOf(message, chat).isNewToSender)
+export const canBeUnread = (message, chat) =>
+  !message.deleted && (!message.mine || traitsOf(message, chat).isNewToSender)
 
 /** The first loaded message that one has not read. */
 export const firstUnread = chat => chat.messages
