@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { namedFeatures } from './support/feature-words.js'
 import { readChat, violations } from './support/imports.js'
 
 const chat = readChat()
@@ -35,4 +36,23 @@ test('each way to break the rules is found', () => {
     ['features/c/register.js', '', /c is not in the list/],
     ['helpers/text.js', '', /on no floor/],
   ]) assert.match(found({ [path]: text }), problem, text)
+})
+
+test('the list, a message and the composer use no field or word of a feature', () => {
+  assert.deepEqual(namedFeatures(chat), [])
+})
+
+test("a feature's word is found in their scripts, styles and markup", () => {
+  for (const [path, before, after, feature] of [
+    ['conversation/list/message-list.js', 'isPartial', 'rootSeq', 'threads'],
+    ['conversation/list/read-mark.js', 'message.deleted', 'message.call', 'calls'],
+    ['conversation/message/chat-message.js', 'editedAt', 'isPinned', 'pins'],
+    ['conversation/composer/outgoing.js', '...parts', 'poll', 'polls'],
+    ['conversation/styles/chat.css', '.replaces-form', 'roost-recorder', 'voice-notes'],
+    ['shell/messenger.html', 'data-part="tray"', 'data-part="preview"', 'previews'],
+    ['shell/messenger.html', 'data-do="reply"', 'data-do="thread"', 'threads'],
+  ]) {
+    const found = namedFeatures(new Map([[path, chat.get(path).replace(before, after)]]))
+    assert.match(found.join('\n'), new RegExp(`names the feature ${feature}`), `${path}: ${after}`)
+  }
 })
