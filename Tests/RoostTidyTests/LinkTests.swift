@@ -57,6 +57,23 @@ import Testing
         }
     }
 
+    /// A comment names a page by its path from the repository's root, which stays right when the source moves.
+    @Test func commentsNamePagesThatExist() throws {
+        var named = 0
+        for file in SourceTree.sources {
+            for comment in file.comments where comment.has("docs/") {
+                for match in comment.matches(of: /[.\/]*docs\/[\w\/-]+\.md/) {
+                    named += 1
+                    let page = SourceTree.root.appending(path: match.output).path
+                    if !FileManager.default.fileExists(atPath: page) {
+                        Issue.record("\(file.path): there is no \(match.output)")
+                    }
+                }
+            }
+        }
+        #expect(named > 30)
+    }
+
     @Test func everyPageIsInTheContents() throws {
         let contents = try SourceTree.text("docs/README.md")
         for page in Self.pages(in: "docs") where page != "README.md" && !contents.contains("](\(page))") {

@@ -2,7 +2,7 @@ import GRDB
 import GRDBSQLite
 
 /// Sits between a connection and its database: adds a `PageChecksum` to each page that is written, and verifies it when
-/// the page is read ([0024](../../docs/internals/decisions/0024-page-checksums.md)). It also clears each `PageGap`.
+/// the page is read (docs/internals/decisions/0024-page-checksums.md). It also clears each `PageGap`.
 ///
 /// In memory and in the write-ahead log the checksum is zero, which stands for "none". So commits pay nothing, and a
 /// checkpoint by another program, such as the `sqlite3` shell, leaves no wrong checksums behind.

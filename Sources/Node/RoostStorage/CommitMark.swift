@@ -4,7 +4,7 @@ internal import RoostCore
 import Synchronization
 
 /// `roost.mark`, a file beside the database that records its store id and last slot. A database that has not reached
-/// that slot was truncated or replaced by an older copy ([0010](../../docs/internals/decisions/0010-commit-mark.md)).
+/// that slot was truncated or replaced by an older copy (docs/internals/decisions/0010-commit-mark.md).
 ///
 /// The mark is written after each commit, so it is never ahead of the database. It is synced once a second: it survives
 /// a crash of the process, and lags by a second after a power cut, or more on a slow disk. Errors are ignored, because

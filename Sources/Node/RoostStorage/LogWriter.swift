@@ -3,7 +3,7 @@ import NIOCore
 internal import RoostChat
 internal import RoostCore
 
-/// Writes `log`, `log_index` and `commits` ([0023](../../docs/internals/decisions/0023-log-in-order-of-arrival.md)).
+/// Writes `log`, `log_index` and `commits` (docs/internals/decisions/0023-log-in-order-of-arrival.md).
 ///
 /// Entries of all partitions go to the end of `log`, so that most commits change one page. They enter `log_index` later,
 /// many at a time. Readers rely on three rules:

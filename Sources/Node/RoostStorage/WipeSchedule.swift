@@ -1,7 +1,7 @@
 internal import RoostChat
 
 /// Decides when the database's writer *wipes* the write-ahead log, which erases the deleted data in its old frames
-/// ([0032](../../docs/internals/decisions/0032-erasing.md)).
+/// (docs/internals/decisions/0032-erasing.md).
 ///
 /// A wipe begins one period after a commit, by restarting the log. For another period, new commits overwrite the old
 /// frames at no extra cost. Only the frames that are left then are overwritten with zeros. So what a commit has deleted

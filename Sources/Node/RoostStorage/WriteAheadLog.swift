@@ -8,7 +8,7 @@ import Synchronization
 ///
 /// The write-ahead log is padded with synced zeros ahead of its contents. A commit's sync then never changes the file's
 /// size or blocks, which is when ext4 can report success on a failing disk
-/// ([0015](../../docs/internals/decisions/0015-room-in-the-write-ahead-log.md)).
+/// (docs/internals/decisions/0015-room-in-the-write-ahead-log.md).
 final class WriteAheadLog: Sendable {
     /// The minimum padding after a commit.
     private static let room: sqlite3_int64 = 1 << 20

@@ -1,7 +1,7 @@
 internal import RoostCore
 
-/// The parts of a node's status report (`NodeStatus`) that the health check needs. Some fields are optional, because
-/// a node omits what does not apply to it, and the largest parts of a report that is too long.
+/// The parts of a node's status report (`NodeStatusRead`) that the health check needs. Some fields are optional,
+/// because a node omits what does not apply to it, and the largest parts of a report that is too long.
 struct NodeReport: Decodable {
     struct Cluster: Decodable {
         var cluster: String

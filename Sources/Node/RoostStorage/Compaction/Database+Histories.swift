@@ -4,7 +4,7 @@ internal import RoostChat
 internal import RoostCore
 
 /// Stores what a node needs when a partition's log has forked into two histories, as it can after old copies of data
-/// directories were put back ([0043](../../../docs/internals/decisions/0043-two-histories.md)).
+/// directories were put back (docs/internals/decisions/0043-two-histories.md).
 ///
 /// The Raft terms of the entries up to a log's *base* (the index up to which it is compacted) tell the histories apart.
 /// The table `set_aside` lists the replicas that hold the losing history, which are stopped but kept.

@@ -4,7 +4,7 @@ internal import RoostChat
 internal import RoostCore
 
 /// Deletes or reduces the log rows that are no longer needed at or below a log's *base*, the index up to which the log
-/// is compacted ([0030](../../../docs/internals/decisions/0030-rows-below-the-base.md)).
+/// is compacted (docs/internals/decisions/0030-rows-below-the-base.md).
 ///
 /// The sweep examines only the ranges of entries that the table `unswept` lists, so a message that stays costs it
 /// nothing. Those ranges may overlap and may include needed entries, because `EntryFates` decides about each entry.

@@ -3,9 +3,9 @@ package import RoostChat
 package import RoostCore
 
 /// The repair of a damaged partition that has no other copy
-/// ([0042](../../../docs/internals/decisions/0042-the-only-copy-is-salvaged.md)). Rows with one flipped bit are
-/// corrected, and rows with more damage are given up. A reader thread plans the repair while the replica is stopped,
-/// and the writer thread carries it out in one transaction.
+/// (docs/internals/decisions/0042-the-only-copy-is-salvaged.md). Rows with one flipped bit are corrected, and rows with
+/// more damage are given up. A reader thread plans the repair while the replica is stopped, and the writer thread
+/// carries it out in one transaction.
 struct Salvage: SalvagePlan {
     /// The most table rows, and also the most log entries, that one salvage deals with.
     private static let limit: Int = 10_000

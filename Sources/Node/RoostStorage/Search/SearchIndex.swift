@@ -4,9 +4,9 @@ import GRDBSQLite
 internal import RoostChat
 import Synchronization
 
-/// The full-text index ([0032](../../../docs/internals/decisions/0032-erasing.md)). It is a separate database, so that
-/// writing it never delays a commit. It follows the table `messages`: after a crash it catches up, and if it is damaged
-/// it is rebuilt. `ConversationIndex` reads and writes its rows.
+/// The full-text index (docs/internals/decisions/0032-erasing.md). It is a separate database, so that writing it never
+/// delays a commit. It follows the table `messages`: after a crash it catches up, and if it is damaged it is rebuilt.
+/// `ConversationIndex` reads and writes its rows.
 final class SearchIndex: Sendable {
     /// Raise it when the tables change, or `SearchWords` gives other tokens. A file of another format is deleted.
     private static let format = 4

@@ -4,7 +4,7 @@ package import RoostCore
 ///
 /// After a restore or a recovery, partitions are of different ages. Each leader then runs every feature's
 /// `reconciliation` steps to their end, and records in the log that it has done so for the cluster's new id. After that
-/// the duty is idle. See [0041](../../../../docs/internals/decisions/0041-partitions-are-reconciled.md).
+/// the duty is idle. See docs/internals/decisions/0041-partitions-are-reconciled.md.
 ///
 /// Every step can be repeated, so a new leader simply starts over.
 package struct ReconciliationDuty: Duty {

@@ -2,9 +2,8 @@
 /// changed to the writer.
 ///
 /// A commit writes a whole page of each table that it touches, however few its rows are. A *quiet* node therefore
-/// gathers the rows of all its replicas
-/// ([0082](../../../../docs/internals/decisions/0082-a-quiet-node-writes-little.md)). A node is quiet if it is the
-/// cluster's only node, and few rows are waiting.
+/// gathers the rows of all its replicas (docs/internals/decisions/0082-a-quiet-node-writes-little.md). A node is quiet
+/// if it is the cluster's only node, and few rows are waiting.
 struct RowPace: Sendable {
     enum Flush: Sendable {
         /// The replicas take turns, so that each flushes once a second, and no commit is large.
