@@ -76,7 +76,7 @@ OWN_FILES = """AdminTokenFile BackupMedium ChildProcess CommitMark DataDirectory
     Listener LossList MachineUsage RecoveryRunner TokenStore"""
 # These pass bytes on unchanged, or read another program's file. The cluster's secret is a key, on whose bytes nodes of
 # different releases must agree.
-NOT_DECODED = "FileChange FileDirectory ImportFile Joining MachineChecks TerminalFiles WebFile"
+NOT_DECODED = "ClusterSecret FileChange FileDirectory ImportFile MachineChecks TerminalFiles WebFile"
 
 
 def test_every_reader_of_files_is_listed() -> None:
