@@ -1,3 +1,4 @@
+import asyncio
 import http.client
 import json
 import re
@@ -7,7 +8,7 @@ import uuid
 from urllib.parse import urljoin
 
 from support import PATIENCE, ROOST, DeployTest, needs
-from websockets.sync.client import connect
+from websockets.asyncio.client import connect
 
 HOST = "chat.example.com"
 
@@ -89,7 +90,7 @@ class ProxyTests(DeployTest):
         token = self.call("POST", "/api/login", alice)["access_token"]
         bearer = {"Authorization": f"Bearer {token}"}
         chat = self.call("POST", "/api/conversations", {"type": "group", "user_ids": [bob_id]}, bearer)
-        self.check_session(token, chat["id"])
+        asyncio.run(self.check_session(token, chat["id"]))
 
         upload = self.call("POST", "/api/files", {"name": "a.json", "type": "text/plain", "size": 2}, bearer)["upload"]
         self.assertTrue(upload["url"].startswith(self.url + "/files/"), upload)
@@ -104,20 +105,17 @@ class ProxyTests(DeployTest):
             self.assertTrue(address.startswith(self.url + "/"), address)
             self.fetch("GET", address.removeprefix(self.url))
 
-    def check_session(self, token, chat):
+    async def check_session(self, token, chat):
+        """The threaded client of websockets reads and writes one TLS socket at once, which now and then breaks it."""
         url = f"wss://{HOST}{self.path}/api/ws/me?device_id=phone"
-        session = self.enterContext(connect(
-            url, sock=self.dial(), ssl=self.tls, subprotocols=["roost.v1", token], open_timeout=PATIENCE))
-        self.assertEqual(session.subprotocol, "roost.v1")
-
-        def next_frame():
-            return json.loads(session.recv(PATIENCE))
-
-        self.assertEqual(next_frame()["nodes"], [self.url])
-        self.assertEqual(next_frame()["op"], "caught_up")
+        opening = connect(url, sock=self.dial(), ssl=self.tls, subprotocols=["roost.v1", token], open_timeout=PATIENCE)
         send = {"op": "send", "id": str(uuid.uuid4()), "conversation_id": chat, "type": "text", "content": "a" * 50000}
-        session.send(json.dumps(send))
-        self.assertEqual(next_frame()["op"], "accepted")
+        async with opening as session, asyncio.timeout(PATIENCE):
+            self.assertEqual(session.subprotocol, "roost.v1")
+            self.assertEqual(json.loads(await session.recv())["nodes"], [self.url])
+            self.assertEqual(json.loads(await session.recv())["op"], "caught_up")
+            await session.send(json.dumps(send))
+            self.assertEqual(json.loads(await session.recv())["op"], "accepted")
 
     def dial(self, source="127.0.0.2"):
         return socket.create_connection(("127.0.0.1", self.port), PATIENCE, (source, 0))
