@@ -4,6 +4,7 @@ import http.client
 import json
 import socket
 import ssl
+import subprocess
 import sys
 import time
 import uuid
@@ -29,6 +30,7 @@ PORT = 24_700
 ADMIN_PORT = PORT + 2
 PASSWORD = "correct horse battery"
 TIMEOUT_SECONDS = 60
+LOOP_THREAD = "NIO-ELT-1-#1"
 NO_PINGS = {"heartbeat_seconds": 3600}
 """The `timing` for sessions that are not read all the time, and so would not answer a node's pings."""
 
@@ -67,6 +69,17 @@ def running_nodes(
         yield cluster
 
 
+def client_tls(directory: Path) -> tuple[dict[str, str], ssl.SSLContext]:
+    """Makes a certificate for localhost. Returns the nodes' `security` settings, and the TLS settings for clients."""
+    certificate = str(directory / "certificate.pem")
+    key = str(directory / "key.pem")
+    command = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=localhost"
+    subprocess.run([*command.split(), "-keyout", key, "-out", certificate], check=True, capture_output=True)
+    tls = ssl.create_default_context(cafile=certificate)
+    tls.set_ecdh_curve("X25519")
+    return {"client_certificate": certificate, "client_key": key}, tls
+
+
 def pids_of(cluster: LocalCluster) -> list[int]:
     return [process.pid for process in cluster.processes.values()]
 
@@ -75,6 +88,20 @@ def cpu_ms(*pids: int) -> float:
     """Returns the CPU time of these processes together, including that of threads which have ended."""
     # This number of a process's clock is the result of clock_getcpuclockid(3), which Python lacks.
     return 1e3 * sum(time.clock_gettime(~pid << 3 | 2) for pid in pids)
+
+
+def loop_of(pid: int) -> Path:
+    """Returns the folder in /proc of the thread that runs a node's event loop."""
+    [loop] = [each for each in Path(f"/proc/{pid}/task").iterdir() if _name_of(each) == LOOP_THREAD]
+    return loop
+
+
+def _name_of(thread: Path) -> str:
+    """Returns nothing for a thread that has just ended."""
+    try:
+        return (thread / "comm").read_text().strip()
+    except OSError:
+        return ""
 
 
 def memory_bytes(pid: int, field: str) -> int:

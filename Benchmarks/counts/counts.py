@@ -29,7 +29,7 @@ MESSAGES = {
     "rate-1000": MessageLoad(total=8192, window=16, rate=1000),
     "groups": MessageLoad(total=4096, window=4, among="groups"),
 }
-COLUMNS = ("instructions", "allocations", "system calls", "wake-ups", "packets", "frames", "statements")
+COLUMNS = ("instructions", "allocations", "system calls", "wake-ups", "packets", "frames", "statements", "syncs")
 
 # A write causes work for this long: acknowledgements are stored, the search index follows, logs are compacted and
 # partitions hibernate.

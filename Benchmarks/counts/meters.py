@@ -11,7 +11,7 @@ from typing import Protocol
 from harness import BenchmarkError
 
 Counts = dict[str, float]
-PRELOADED = ("allocations", "packets", "frames", "statements")
+PRELOADED = ("allocations", "packets", "frames", "statements", "syncs")
 SYSTEM_CALLS = ["perf", "stat", "--field-separator=,", "--event=raw_syscalls:sys_enter"]
 
 

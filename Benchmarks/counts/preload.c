@@ -6,11 +6,12 @@
 #include <stdatomic.h>
 #include <stdint.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
 // meters.py reads the counts in this order.
-enum { ALLOCATIONS, PACKETS, FRAMES, STATEMENTS, COUNTS };
+enum { ALLOCATIONS, PACKETS, FRAMES, STATEMENTS, SYNCS, COUNTS };
 
 static _Atomic uint64_t *counts = MAP_FAILED;
 
@@ -54,6 +55,16 @@ int sqlite3_step(void *statement) {
     return NEXT(sqlite3_step)(statement);
 }
 
+int fsync(int file) {
+    count(SYNCS);
+    return NEXT(fsync)(file);
+}
+
+int fdatasync(int file) {
+    count(SYNCS);
+    return NEXT(fdatasync)(file);
+}
+
 // A connection's place in its stream of frames. Each frame begins with its length in four bytes.
 struct lane {
     const void *ssl;
@@ -72,8 +83,17 @@ static struct lane *lane_of(const void *ssl) {
     abort();
 }
 
-// Clients connect without TLS here, so all that a node encrypts is for another node.
+void SSL_get0_alpn_selected(const void *ssl, const uint8_t **name, unsigned *length);
+
+static int leads_to_node(const void *ssl) {
+    const uint8_t *name;
+    unsigned length;
+    NEXT(SSL_get0_alpn_selected)(ssl, &name, &length);
+    return length == strlen("roost-peer") && memcmp(name, "roost-peer", length) == 0;
+}
+
 int SSL_write_ex(void *ssl, const uint8_t *bytes, size_t size, size_t *written) {
+    if (!leads_to_node(ssl)) return NEXT(SSL_write_ex)(ssl, bytes, size, written);
     count(PACKETS);
     struct lane *lane = lane_of(ssl);
     for (size_t at = 0; at < size;) {

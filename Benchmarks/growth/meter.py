@@ -11,9 +11,8 @@ from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
 
-from harness import Session, cpu_ms
+from harness import Session, cpu_ms, loop_of
 
-LOOP_THREAD = "NIO-ELT-1-#1"
 POLL_SECONDS = 0.004
 QUIET_SECONDS = 0.025
 QUIET_CPU_MS = 1.0
@@ -36,8 +35,7 @@ class Meter:
         self._probe = probe
         self._threads = Path(f"/proc/{pid}/task")
         self._pid = pid
-        [loop] = [each for each in self._threads.iterdir() if _read(each / "comm").strip() == LOOP_THREAD]
-        self._loop_statistics = loop / "schedstat"
+        self._loop_statistics = loop_of(pid) / "schedstat"
         self._idle_ms_a_second = 0.0
 
     def calibrate(self) -> None:

@@ -2,7 +2,6 @@
 
 import argparse
 import ssl
-import subprocess
 import sys
 import tempfile
 import time
@@ -12,7 +11,19 @@ from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
 
-from harness import NO_PINGS, PORT, Session, cpu_ms, dial, memory_bytes, no_limits, request, running_nodes, sign_up
+from harness import (
+    NO_PINGS,
+    PORT,
+    Session,
+    client_tls,
+    cpu_ms,
+    dial,
+    memory_bytes,
+    no_limits,
+    request,
+    running_nodes,
+    sign_up,
+)
 
 DEVICES = 25
 CONNECTIONS = 300
@@ -22,16 +33,7 @@ CONNECTIONS = 300
 def running_node(program: str, *, has_tls: bool) -> Iterator[tuple[int, ssl.SSLContext | None]]:
     """Yields the process id of a new node, and the TLS settings for its clients."""
     with tempfile.TemporaryDirectory() as directory:
-        security = {}
-        tls = None
-        if has_tls:
-            certificate = f"{directory}/certificate.pem"
-            key = f"{directory}/key.pem"
-            command = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=localhost"
-            subprocess.run([*command.split(), "-keyout", key, "-out", certificate], check=True, capture_output=True)
-            security = {"client_certificate": certificate, "client_key": key}
-            tls = ssl.create_default_context(cafile=certificate)
-            tls.set_ecdh_curve("X25519")
+        security, tls = client_tls(Path(directory)) if has_tls else ({}, None)
         limits = no_limits("bytes", "messages")
         with running_nodes(program, Path(directory), 1, security=security, timing=NO_PINGS, limits=limits) as cluster:
             yield cluster.pid(0), tls
