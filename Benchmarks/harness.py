@@ -92,14 +92,15 @@ def cpu_ms(*pids: int) -> float:
 
 def loop_of(pid: int) -> Path:
     """Returns the folder in /proc of the thread that runs a node's event loop."""
-    [loop] = [each for each in Path(f"/proc/{pid}/task").iterdir() if _name_of(each) == LOOP_THREAD]
+    threads = Path(f"/proc/{pid}/task").iterdir()
+    [loop] = [each for each in threads if read_of_thread(each / "comm").strip() == LOOP_THREAD]
     return loop
 
 
-def _name_of(thread: Path) -> str:
-    """Returns nothing for a thread that has just ended."""
+def read_of_thread(file: Path) -> str:
+    """Returns nothing for a file of a thread that has just ended."""
     try:
-        return (thread / "comm").read_text().strip()
+        return file.read_text()
     except OSError:
         return ""
 
@@ -141,6 +142,12 @@ def call(
         if status not in (429, 503) or time.monotonic() > deadline:
             raise BenchmarkError(f"{method} {path}: {status} {content}")
         time.sleep(0.5)
+
+
+def samples(metric: str, *nodes: int) -> list[float]:
+    """Returns the values of a metric at the nodes with these numbers."""
+    pages = [call(ADMIN_PORT + 3 * node, "GET", "/metrics").decode() for node in nodes]
+    return [float(line.split()[-1]) for page in pages for line in page.splitlines() if line.startswith(metric)]
 
 
 def log_in(port: int, username: str, tls: ssl.SSLContext | None = None) -> Frame:

@@ -18,10 +18,8 @@ from records import Record
 sys.path.append(str(Path(__file__).resolve().parents[1]))
 
 from harness import (
-    ADMIN_PORT,
     NO_PINGS,
     PORT,
-    call,
     client_port,
     cpu_ms,
     create_api_key,
@@ -30,6 +28,7 @@ from harness import (
     no_limits,
     pids_of,
     running_nodes,
+    samples,
 )
 
 PUSH_PORT = PORT + 99
@@ -131,15 +130,11 @@ class Office:
 
     def worst_lag(self) -> float:
         """In milliseconds, at the first node. It includes the time for which other processes had the cores."""
-        return 1e3 * max(self._samples("roost_core_loop_lag_worst", 0))
+        return 1e3 * max(samples("roost_core_loop_lag_worst", 0))
 
     def total(self, metric: str) -> float:
         """The sum of a metric over all nodes."""
-        return sum(sum(self._samples(metric, node)) for node in range(len(self._pids)))
-
-    def _samples(self, metric: str, node: int) -> list[float]:
-        lines = call(ADMIN_PORT + 3 * node, "GET", "/metrics").decode().splitlines()
-        return [float(line.split()[-1]) for line in lines if line.startswith(metric)]
+        return sum(samples(metric, *range(len(self._pids))))
 
     def megabytes(self) -> float:
         return max(memory_bytes(pid, "VmRSS") for pid in self._pids) / 1e6

@@ -11,7 +11,7 @@ from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
 
-from harness import Session, cpu_ms, loop_of
+from harness import Session, cpu_ms, loop_of, read_of_thread
 
 POLL_SECONDS = 0.004
 QUIET_SECONDS = 0.025
@@ -96,12 +96,5 @@ class Meter:
 
     def _is_busy(self) -> bool:
         """Whether a thread runs, or waits for a core or the disk."""
-        return any(_read(each / "stat").rpartition(") ")[2].startswith(("R", "D")) for each in self._threads.iterdir())
-
-
-def _read(file: Path) -> str:
-    """Returns nothing for a file of a thread that has just ended."""
-    try:
-        return file.read_text()
-    except OSError:
-        return ""
+        states = (read_of_thread(each / "stat").rpartition(") ")[2] for each in self._threads.iterdir())
+        return any(state.startswith(("R", "D")) for state in states)

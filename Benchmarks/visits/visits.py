@@ -23,7 +23,6 @@ import people
 from counts import AFTERMATH_SECONDS, DURABILITY, idle_second, measure_one
 from figures import Figures, Report
 from harness import (
-    ADMIN_PORT,
     PASSWORD,
     PORT,
     BenchmarkError,
@@ -37,6 +36,7 @@ from harness import (
     loop_of,
     pids_of,
     running_nodes,
+    samples,
 )
 from local_cluster import StartError
 from meters import Counts, NativeMeter
@@ -120,12 +120,6 @@ def write_to_visitors(tls: ssl.SSLContext) -> None:
         session.socket.close()
 
 
-def cache_bytes(nodes: int) -> float:
-    pages = [call(ADMIN_PORT + 3 * node, "GET", "/metrics").decode() for node in range(nodes)]
-    lines = (line for page in pages for line in page.splitlines() if line.startswith("roost_cache_bytes"))
-    return sum(float(line.split()[-1]) for line in lines)
-
-
 def play(phones: Phones, meter: TimeMeter, nodes: int, tls: ssl.SSLContext, report: Report) -> None:
     def measure(what: str, step: str, argument: Any, count: int) -> None:
         time.sleep(AFTERMATH_SECONDS)
@@ -154,7 +148,8 @@ def play(phones: Phones, meter: TimeMeter, nodes: int, tls: ssl.SSLContext, repo
     time.sleep(AFTERMATH_SECONDS)
     idle = idle_second(meter)
     measure("a message that is read", "send", READ_MESSAGES, READ_MESSAGES)
-    report("kB of cache for a person, at all nodes", cache_bytes(nodes) / people.COUNT / 1e3)
+    cache_bytes = sum(samples("roost_cache_bytes", *range(nodes)))
+    report("kB of cache for a person, at all nodes", cache_bytes / people.COUNT / 1e3)
 
 
 def run(checkout: Path, nodes: int, partitions: int, report: Report) -> None:
