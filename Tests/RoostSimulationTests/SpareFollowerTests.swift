@@ -15,7 +15,7 @@ import Testing
         let ada: SimulationDevice
         let leader: NodeID, near: NodeID, far: NodeID
 
-        init(delay: Int = 10) throws {
+        init(delay: Int = 100) throws {
             world = try World(seed: 1, partitions: 1) { $0.timing.spareDelayMilliseconds = delay }
             group = try world.conversation(.group, "ada", "bob")
             world.run(5_000)
@@ -43,7 +43,7 @@ import Testing
         }
     }
 
-    @Test(arguments: [(10, 2...15), (0, 40...40)])
+    @Test(arguments: [(100, 1...2), (10, 2...15), (0, 40...40)])
     func itSyncsTheSameEntriesLessOften(delay: Int, expectedSyncs: ClosedRange<Int>) throws {
         let setup = try Setup(delay: delay)
         var batches: [NodeID: [Int]] = [:]
@@ -59,6 +59,23 @@ import Testing
         let far = try #require(batches[setup.far])
         #expect(batches[setup.near]?.count == 40)
         #expect(far.reduce(0, +) == 40 && expectedSyncs.contains(far.count))
+    }
+
+    @Test func allPartitionsOfALeaderChooseTheSameSpare() throws {
+        let world = try World(seed: 1, partitions: 12)
+        let groups = try (1...24).map { _ in try world.conversation(.group, "ada", "bob") }
+        world.run(15_000)
+        world.cluster.network.latency = 100_000...400_000
+        for node in world.cluster.nodeIDs { world.cluster.changeDisk(node) { $0.commit = 100_000...400_000 } }
+        let ada = try world.device("ada", "phone")
+        var syncs = 0
+        world.cluster.onSynced = { _, writes in syncs += writes.contains { !$0.entries.isEmpty } ? 1 : 0 }
+        for number in 0..<240 {
+            ada.send(to: groups[number % groups.count], "hello")
+            world.run(10)
+        }
+        // The leader and one follower sync each message. Each of the three spares syncs ten times a second.
+        #expect(ada.accepted.count == 240 && syncs < 240 * 2 + 3 * 24 + 20)
     }
 
     @Test func whenTheOtherFollowerStallsOneMessageWaits() throws {

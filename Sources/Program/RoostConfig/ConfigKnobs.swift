@@ -66,7 +66,7 @@ package enum ConfigKnobs {
             .init("presence_batch_ms", \.presenceBatchMilliseconds, 1...5_000),
             .init("presence_debounce_ms", \.presenceDebounceMilliseconds, 0...600_000),
             .init("presence_recheck_seconds", \.presenceRecheckSeconds, 1...86_400),
-            .init("spare_delay_ms", \.spareDelayMilliseconds, 0...50),
+            .init("spare_delay_ms", \.spareDelayMilliseconds, 0...200),
             .init("cursor_commit_ms", \.cursorCommitMilliseconds, 10...60_000),
             .init("stream_status_ms", \.streamStatusMilliseconds, 50...60_000),
             .init("drain_ms", \.drainMilliseconds, 0...600_000),

@@ -100,6 +100,21 @@ extension RaftGroup {
         for position in peers.indices { peers[position].isSpare = wasQuick && peers[position].match < last }
     }
 
+    /// The follower that has confirmed the last entries quickly enough for the others to be spares.
+    package var quickFollower: NodeID? {
+        guard role == .leader, peers.contains(where: \.isSpare) else { return nil }
+        return peers.first { !$0.isSpare }?.peer.node
+    }
+
+    /// Makes all followers but the one on `node` spares, if the leader needs no other for a majority. A node calls this
+    /// method so that all groups which it leads agree on their spare.
+    package mutating func rely(on node: NodeID) {
+        guard role == .leader, isVoter, RaftQuorum.size(voters: configuration.voters.count) == 2,
+            peers.contains(where: { $0.peer.node == node && $0.isVoter && $0.canCommit && $0.mode == .replicating })
+        else { return }
+        for position in peers.indices { peers[position].isSpare = peers[position].peer.node != node }
+    }
+
     mutating func rejected(
         _ position: Int, index: UInt64, conflictTerm: UInt64, _ now: UInt64, _ actions: inout [Action]
     ) {

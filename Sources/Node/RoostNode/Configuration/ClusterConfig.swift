@@ -122,8 +122,10 @@ package struct ClusterConfig: Sendable, Equatable {
         /// How often a session's permission to watch users is checked again.
         package var presenceRecheckSeconds = 300
         /// How long entries may wait on their way to a follower that the majority does not need.
-        package var spareDelayMilliseconds = 10
+        package var spareDelayMilliseconds = 100
         var spareDelay: UInt64 { UInt64(spareDelayMilliseconds) * 1_000_000 }
+        /// How long a leader waits for the other followers before it sends entries to such a follower after all.
+        var sparePatience: UInt64 { min(spareDelay, 10_000_000) }
         package var cursorCommitMilliseconds = 1_000
         package var streamStatusMilliseconds = 1_000
         package var drainMilliseconds = 5_000

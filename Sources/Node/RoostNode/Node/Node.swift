@@ -43,6 +43,7 @@ package actor Node: CoreActor {
 
     // Partitions.
     let replicas: Replicas
+    let spares: Spares
     let keeper: ReplicaKeeper
     let mover: ReplicaMover
     let fitness: Fitness
@@ -74,6 +75,7 @@ package actor Node: CoreActor {
         tracer = Tracer(life, links)
         users = Users(life)
         replicas = Replicas(life)
+        spares = Spares(life, links)
         fitness = Fitness(context, links, replicas)
         writer = Writer(life, replicas)
         disk = DiskMonitor(life, replicas, writer)
@@ -121,6 +123,7 @@ package actor Node: CoreActor {
         for feature in features.all { feature.stop() }
         entrance.endWaiting()
         replicas.stop()
+        spares.stop()
         gossip.stop()
         watchers.stop()
         acks.stop()

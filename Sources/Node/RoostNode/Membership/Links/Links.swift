@@ -106,9 +106,14 @@ final class Links: NodePart {
         peers[node]?.onCore { $0.hold(add) } ?? false
     }
 
-    func hold(append envelope: RaftEnvelope, for peer: RaftPeer) {
-        let due = now + configuration.timing.spareDelay
+    /// Sends an append of Raft, which may wait until `due` to share a packet with other appends.
+    func send(append envelope: RaftEnvelope, to peer: RaftPeer, by due: UInt64) {
         if !hold(for: peer.node, { $0.appends.append(envelope, until: due) }) { send(raft: envelope, to: peer) }
+    }
+
+    /// Sends the appends that are waiting at the end of this turn.
+    func releaseAppends() {
+        for node in others { toPeer(node, onLink: true) { $0.appends.release(dueBy: .max) } }
     }
 
     /// Sends a presence message, which may wait until `due` to share a packet with other frames.

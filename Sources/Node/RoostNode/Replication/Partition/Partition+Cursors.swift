@@ -20,11 +20,12 @@ extension Partition {
     }
 
     func scheduleCursorCommit() {
-        guard cursors.schedulesCommit() else { return }
-        schedule(afterMilliseconds: context.configuration.timing.cursorCommitMilliseconds) {
-            $0.cursors.commitIsDue()
-            $0.commitCursors(mayLoad: true)
-        }
+        if cursors.schedulesCommit() { node.onCore { $0.replicas.commitCursorsSoon(of: self.id) } }
+    }
+
+    func commitDueCursors() {
+        cursors.commitIsDue()
+        commitCursors(mayLoad: true)
     }
 
     /// - Parameter mayLoad: whether to load heavy conversations, and then commit again.

@@ -169,6 +169,7 @@ extension Partition {
             return payload
         }
         let term = inPlace(&raft) { $0.term }
+        if let favourite = node.onCore({ $0.spares.favourite }) { raft.rely(on: favourite) }
         let indexes = withRaft { raft, now, actions in raft.propose(payloads, now: now, into: &actions) }
         guard let indexes, indexes.count == batch.count else {
             for item in batch { refuse(item.origin) }

@@ -12,6 +12,10 @@ extension Partition {
         switch event {
         // An answer that has waited meanwhile still counts towards the quorum.
         case .received, .tick: break
+        case .transferLeadership:
+            // The successor needs all entries, and no proposal is taken until it has them.
+            node.onCore { $0.spares.release() }
+            tickIfStalled(now)
         default: tickIfStalled(now)
         }
         raft.receive(event, now: now, into: &actions)
@@ -71,8 +75,12 @@ extension Partition {
             node.onCore { $0.links.send(raft: envelope, to: peer) }
         case .sendSoon(let message, let peer):
             let envelope = RaftEnvelope(partition: id, fromStore: me.store, toStore: peer.store, message: message)
-            node.onCore { $0.links.hold(append: envelope, for: peer) }
+            node.onCore { $0.spares.hold(envelope, for: peer) }
         case .committed(let entries):
+            if isLeader {
+                let follower = inPlace(&raft) { $0.quickFollower }
+                node.onCore { $0.spares.committed(in: self.id, quicklyBy: follower) }
+            }
             apply(entries)
         case .load(let request, let from, let through, let maxBytes, .replicate):
             load(request: request, from: from, through: through, maxBytes: maxBytes, paced: true)

@@ -122,7 +122,7 @@ actor Partition: CoreActor {
         options.hibernateAfter = UInt64(timing.hibernateMilliseconds) * 1_000_000
         options.followerBatch = 32
         options.drawsTerms = !options.planted.contains(.historiesNotCompared) && !options.planted.contains(.votesTwice)
-        options.quickCommit = timing.spareDelay / 2
+        options.quickCommit = timing.sparePatience / 2
         raft = RaftGroup(
             id: id, me: me,
             restored: RaftRestored(

@@ -20,6 +20,8 @@ final class Replicas {
     private var marked: [Partition] = []
     /// The partitions with changed table rows that are due, but that the writer does not have yet.
     private var unflushed: Set<PartitionID> = []
+    /// The partitions that wait for the next commit of cursors.
+    private var withCursors: [PartitionID] = []
     private var rowPace: RowPace = RowPace()
     private var catchUp: CatchUpBudget
     /// The estimated size of all replicas' caches, as of the last trim.
@@ -65,6 +67,20 @@ final class Replicas {
         running = [:]
         marked = []
         unflushed = []
+    }
+
+    // MARK: Cursors
+
+    /// Has a partition commit its cursors within `cursor_commit_ms`. All partitions that are led here do so in the same
+    /// turn, so that their entries share packets and syncs, and so do the receipts and counts that follow.
+    func commitCursorsSoon(of id: PartitionID) {
+        withCursors.append(id)
+        guard withCursors.count == 1 else { return }
+        life.node?.schedule(afterMilliseconds: life.context.configuration.timing.cursorCommitMilliseconds) { node in
+            for id in exchange(&node.replicas.withCursors, with: []) {
+                node.replicas[id]?.onCore { $0.commitDueCursors() }
+            }
+        }
     }
 
     // MARK: Caches
