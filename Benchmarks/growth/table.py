@@ -278,6 +278,8 @@ FRAMES = [
     Frame("ack", {"n": 0}),
     Frame("typing", HERE, by="colleague"),
     Frame("focus", HERE),
+    Frame("describe", HERE, by="colleague"),
+    Frame("overview", {"id": "$id"}, by="colleague"),
     Frame("append", HERE | {"seq": "$stream", "offset": 0, "text": LONG_TEXT}, grows=BODY),
     Frame("stop", HERE | {"seq": "$stream"}, by="bob"),
     Frame("resend", HERE | {"seq": "$stream", "offset": 0}, by="bob"),

@@ -59,6 +59,16 @@ extension ClientFocus: SampledOperation {
     static func sample(using source: inout SampleSource) -> Self { Self(source.sample()) }
 }
 
+extension ClientOverview: SampledOperation {
+    static func sample(using source: inout SampleSource) -> Self {
+        Self(id: source.sample(), since: source.sample() ? source.word() : nil, people: source.sample())
+    }
+}
+
+extension ClientDescribe: SampledOperation {
+    static func sample(using source: inout SampleSource) -> Self { Self(source.sample()) }
+}
+
 extension ClientPing: SampledOperation {
     static func sample(using source: inout SampleSource) -> Self { Self() }
 }

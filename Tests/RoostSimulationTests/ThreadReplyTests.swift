@@ -135,7 +135,7 @@ import Testing
         let devices: [SimulationDevice] = try ["ada", "bob", "cyd", "dan"].map { name in
             try world.device(name, "phone") { device in
                 device.wantsSignals = true
-                device.describe = { id, done in
+                device.describe = { id, _, done in
                     executor.schedule(after: 1_000) { done(ConversationFrame(left: id, settings: nil, revision: nil)) }
                 }
             }

@@ -76,6 +76,9 @@ import Testing
                     "Sources/API/RoostAPI/Sessions/WebSocketAdmission.swift", "Task {",
                     because: "one a session at most; its end is an event of the session"),
                 Allowed(
+                    "Sources/API/RoostAPI/Sessions/WebSocketAdmission.swift", "Task(executorPreference:",
+                    because: "a session has one description at a time, and one overview; each ends in an event of it"),
+                Allowed(
                     "Sources/API/RoostAPI/SignIn/IdentityProvider.swift", "Task {",
                     because: "one fetch at a time, shared by all calls, so none of them may cancel it"),
                 Allowed(

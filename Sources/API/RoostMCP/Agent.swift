@@ -62,7 +62,7 @@ struct Agent: Sendable {
         }
         let read = ConversationListRead(of: user, after: place, limit: UInt32(limit))
         let list = try await node.show(read, in: node.footprint(of: user)).whole().list
-        return (list.conversations, list.nextCursor(after: read).flatMap { ConversationPlace(base64URL: $0) })
+        return (list.conversations, list.nextCursor(limit: read.limit).flatMap { ConversationPlace(base64URL: $0) })
     }
 
     /// Returns the people whom the user may find and whose name or username begins with `name`.

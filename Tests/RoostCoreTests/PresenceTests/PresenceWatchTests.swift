@@ -64,6 +64,22 @@ private func frame(_ number: UInt64, _ status: PresenceStatus) -> Told {
 }
 
 @Suite struct PresenceWatchTests {
+    @Test func expectedUsersAreFollowedButToldOfOnlyOnceTheyAreWatched() {
+        var watcher = Watcher()
+        let users = [presenceUser(1), presenceUser(2)]
+        #expect(watcher.watch.expect(users, by: 1, now: watcher.now) { _ in false } == users)
+        for user in users { watcher.watch.seen(user, 7, now: watcher.now) }
+        watcher.watch.changed(users[0], isQuiet: true)
+        #expect(watcher.tick().isEmpty && watcher.watch.checkInvariants().isEmpty)
+        watcher.subscribe(1, 1)
+        watcher.watch.endExpecting(by: 1)
+        #expect(watcher.tick()[1]?.count == 1 && watcher.asked.isEmpty && watcher.watch.isQuiet(users[0], for: 1))
+        #expect(watcher.watch.watchedUsers == [users[0]])
+        _ = watcher.watch.expect(users, by: 1, now: watcher.now) { _ in false }
+        watcher.watch.end(1)
+        #expect(watcher.watch.watchedUsers.isEmpty)
+    }
+
     @Test func tellsNowAndOnChange() {
         var watcher = Watcher()
         watcher.set(1, online: true)

@@ -38,7 +38,8 @@ const NOT_PLAYED = {
     'POST /admin/data/begin', 'POST /admin/data/read', 'POST /admin/data/losses', 'POST /admin/data/piece',
     'PUT /admin/data/uploads/{file_id}', 'POST /admin/data/import', 'POST /admin/data/backed-up',
   ],
-  'It changes only what its own session is sent. The SDKs send it when chats are opened.': ['focus', 'subscribe'],
+  'It changes only what its own session is sent. The SDKs send it when chats are opened.': ['describe', 'focus', 'subscribe'],
+  'It only reads. The SDKs send it at the start of each session.': ['overview'],
   'It is only passed on to other sessions, and the guarantee excepts typing and calls.': [
     'typing', 'call.alive', 'call.signal',
   ],

@@ -149,6 +149,7 @@ class Scene(Company):
     def frames(self, in_conversations):
         """Returns frames that are aimed at each hidden person and conversation."""
         frames = [frame("token", token=self.owner.token)]
+        frames.append(frame("overview", people=[self.hermit.id, self.owner.id, self.latecomer.id]))
         for person in self.hermit, self.owner, self.latecomer:
             frames += [
                 frame("subscribe", presence=[person.id]),

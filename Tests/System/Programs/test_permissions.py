@@ -70,6 +70,7 @@ UNANSWERED = {
     "read": {"seq": 1},
     "typing": {"on": True},
     "focus": {},
+    "describe": {},
     "append": {"seq": 1, "offset": 0, "text": "x"},
     "stop": {"seq": 1},
     "resend": {"seq": 1, "offset": 0},
@@ -162,6 +163,7 @@ def test_every_frame(cast):
         table += [(frame(op, conversation_id=group, **fields), refusals) for op, fields in ANSWERED.items()]
         table += [
             (frame("subscribe", presence=[owner.id]), {"subscribed"}),
+            (frame("overview"), {"overview"}),
             (frame("token", token=owner.token), {"invalid_field"}),
             (frame("send", to_user=owner.id, content="x"), {"not_allowed" if role == "guest" else "accepted"}),
             (frame("call.start", to_user=owner.id), {"not_allowed"} if role == "guest" else {"ringing", "ended"}),
@@ -220,7 +222,8 @@ def assert_frames_reach_nobody(scene, user):
     frames = scene.frames(in_conversation)
     assert {each["op"] for each in frames} == operations()
     outcomes, received = scene.listen(user, frames)
-    assert set().union(*outcomes.values()) == {"invalid_field", "subscribed", "not_allowed", "not_member", "ended"}
+    harmless = {"invalid_field", "overview", "subscribed", "not_allowed", "not_member", "ended"}
+    assert set().union(*outcomes.values()) == harmless
     assert outcomes["call.start"] == {"not_allowed"}
     assert not seen_in(received)
     assert not [each for each in received if each["op"] in ("presence", "typing")]

@@ -116,6 +116,8 @@ def check_frames(client, admin, headers, file):
         call("POST", f"{path}/members", {"action": "promote", "user_ids": ["bob"]}, headers)
         send(alice, "typing", **there)
         send(bob, "focus", **there)
+        send(alice, "overview", "overview", people=[member["user_id"] for member in group["members"]])
+        send(bob, "describe", **there)
         send(bob, "read", **there, seq=first["seq"])
         send(bob, "read", **there, thread=first["seq"], seq=poll["seq"])
         send(bob, "ack", n=0)

@@ -216,7 +216,7 @@ struct AdminUserRoutes: FeaturePart {
                 }
                 json.field("pending", pending[conversation.id] ?? 0)
             }
-            $0.field("next_cursor", page.nextCursor(after: read))
+            $0.field("next_cursor", page.nextCursor(limit: read.limit))
         }
     }
 }

@@ -25,13 +25,7 @@ struct ProfileRoutes: FeaturePart {
 
     private func get(_ caller: Caller) async throws -> Response {
         guard let account = try await node.ask(AccountRead(caller.user)) else { throw Problem(.unknownUser) }
-        return .object {
-            $0.profile(of: account, at: node.wall())
-            $0.fields(of: account.quiet, at: node.wall())
-            $0.security(of: account, at: node.wall())
-            $0.uploadLimit(of: node.configuration)
-            $0.field("group_call_url", ifPresent: node.configuration.features.calls.groupURL)
-        }
+        return .object { $0.me(account, at: node) }
     }
 
     /// Tells every partition, since any may hold the user's conversations, and then the account. Safe to retry.
@@ -100,6 +94,15 @@ extension JSONBody {
 }
 
 extension JSONText {
+    /// Writes the fields of the account that its own user is shown.
+    mutating func me(_ account: AccountRecord, at node: any NodeService) {
+        profile(of: account, at: node.wall())
+        fields(of: account.quiet, at: node.wall())
+        security(of: account, at: node.wall())
+        uploadLimit(of: node.configuration)
+        field("group_call_url", ifPresent: node.configuration.features.calls.groupURL)
+    }
+
     package mutating func profile(of account: AccountRecord, at time: Int64) {
         Person(account).current(at: time).writeFields(to: &self)
         key("meta")

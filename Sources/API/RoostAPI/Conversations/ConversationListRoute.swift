@@ -36,22 +36,11 @@ struct ConversationListRoute: FeaturePart {
         let (footprint, notify) = try await request.footprintAndLevel(at: node)
         let found: Gathered<ShownList> = await node.show(
             page, in: footprint, since: wantsChanges ? given : nil, isLean: isLean)
-        let list = found.value.list
-        let members = list.conversations.reduce(0) { $0 + $1.members.count }
-        request.limits?.charge(page.user, calls: members / Self.membersPerRequest)
+        request.limits?.charge(page.user, calls: found.value.memberCount / Self.membersPerRequest)
         let isIncomplete = try request.isIncomplete(found.failure)
-        let next: String? = list.nextCursor(after: page).map { list.isWhole ? $0 : Self.changesPrefix + $0 }
-        let bytes: Int = list.conversations.reduce(1_024 + 200 * members) {
-            $0 + 400 + ($1.reading?.lastMessage?.estimatedJSONBytes ?? 0)
-        }
-        return await .json(about: bytes) { json in
+        return await .json(about: found.value.estimatedJSONBytes) { json in
             json.object {
-                $0.rows(of: found.value)
-                if given != nil { $0.array("removed", list.removed) { $0.value($1) } }
-                $0.field("next_cursor", next)
-                if isFirst { $0.field("state", list.state.base64URL) }
-                if isFirst { $0.field("notify", ifPresent: notify?.name) }
-                if isFirst, given != nil, list.isWhole { $0.field("reset", true) }
+                $0.page(of: found.value, limit: page.limit, isFirst: isFirst, hasSince: given != nil, notify: notify)
                 if isIncomplete { $0.field("incomplete", true) }
             }
         }
@@ -79,7 +68,33 @@ struct ConversationListRoute: FeaturePart {
     }
 }
 
+extension ShownList {
+    var memberCount: Int { list.conversations.reduce(0) { $0 + $1.members.count } }
+
+    var estimatedJSONBytes: Int {
+        list.conversations.reduce(1_024 + 200 * memberCount) {
+            $0 + 400 + ($1.reading?.lastMessage?.estimatedJSONBytes ?? 0)
+        }
+    }
+}
+
 extension JSONText {
+    /// Writes the fields of a page of the list.
+    /// - Parameters:
+    ///   - hasSince: whether the client has asked for changes.
+    ///   - notify: the notification level of the user's account, if it is known.
+    mutating func page(of shown: ShownList, limit: UInt32, isFirst: Bool, hasSince: Bool, notify: NotifyLevel?) {
+        let list = shown.list
+        let next: String? = list.nextCursor(limit: limit)
+        rows(of: shown)
+        if hasSince { array("removed", list.removed) { $0.value($1) } }
+        field("next_cursor", next.map { list.isWhole ? $0 : ConversationListRoute.changesPrefix + $0 })
+        guard isFirst else { return }
+        field("state", list.state.base64URL)
+        field("notify", ifPresent: notify?.name)
+        if hasSince, list.isWhole { field("reset", true) }
+    }
+
     fileprivate mutating func rows(of shown: ShownList) {
         let list = shown.list
         array("conversations", list.conversations) { $0.conversation($1, shown.people, hasProfiles: !list.isLean) }
@@ -104,15 +119,11 @@ extension Request {
 
     fileprivate func listState() throws(Problem) -> ListState? {
         guard let text = query("since") else { return nil }
-        guard let state = ListState(base64URL: text) else {
-            throw .invalid("since is not a state: pass the state of an earlier list unchanged, or leave since out")
-        }
+        guard let state = ListState(base64URL: text) else { throw .invalid(ListState.complaint) }
         return state
     }
 }
 
 extension ConversationList {
-    package func nextCursor(after page: ConversationListRead) -> String? {
-        places.count == Int(page.limit) ? places.last?.base64URL : nil
-    }
+    package func nextCursor(limit: UInt32) -> String? { places.count == Int(limit) ? places.last?.base64URL : nil }
 }

@@ -3,6 +3,7 @@ internal import NIOCore
 internal import NIOHTTP1
 internal import RoostChat
 internal import RoostCore
+internal import RoostHTTPClient
 internal import RoostHTTPServer
 internal import RoostModel
 internal import RoostNode
@@ -124,7 +125,8 @@ final class WebSocketAdmission: HTTPService {
             user: caller.user, device: device, start: start, speaksRoostV1: offer.speaksRoostV1, clientAcks: clientAcks,
             features: features, tokenExpires: caller.expires, tokenIssued: caller.issued, token: caller.token,
             checkToken: check(for: caller.user, device))
-        session.describe = describe(for: caller.user, isLean: features.isLean)
+        session.describe = describe(for: caller.user)
+        session.overview = overview(for: caller.viewer)
         if let text = query["backlog"] {
             guard let count = UInt64(text), features.contains(.state) else {
                 throw .invalid("backlog must be a number of events, and needs features=state")
@@ -144,15 +146,25 @@ final class WebSocketAdmission: HTTPService {
     }
 
     /// Conversations as their user gets them over HTTP.
-    private func describe(for user: UserID, isLean: Bool) -> ConversationDescriber {
-        let (node, core) = (node, core)
-        return { conversation, answer in
-            Task {
-                let description = await node.withinHTTPTimeout {
-                    await node.describe(conversation, for: user, isLean: isLean)
-                }
-                core.execute { answer(description) }
-            }
+    private func describe(for user: UserID) -> ConversationDescriber {
+        { [self] conversation, isLean, answer in
+            onLoop({ [node] in await node.describe(conversation, for: user, isLean: isLean) }, then: answer)
+        }
+    }
+
+    private func overview(for viewer: Viewer) -> Overview.Writer {
+        Overview.Writer(state: ListState.init(base64URL:)) { [self] reads, answer in
+            onLoop({ [node] in await OverviewFrame(from: reads, for: viewer, at: node).text }, then: answer)
+        }
+    }
+
+    /// Runs a session's lookup on the node's event loop, because changing threads would cost more than the lookup.
+    private func onLoop<Value: Sendable>(
+        _ lookUp: @escaping @Sendable () async -> Value, then answer: @escaping @Sendable (Value) -> Void
+    ) {
+        Task(executorPreference: LoopExecutor(core)) { [node, core] in
+            let value = await node.withinHTTPTimeout { await lookUp() }
+            core.run { answer(value) }
         }
     }
 

@@ -13,11 +13,14 @@ package enum ClientFrame: Sendable, Equatable {
     case token(ClientToken)
     case ping(ClientPing)
     case call(ClientCall)
+    case overview(ClientOverview)
+    case describe(ClientDescribe)
 
     /// The most frequent first.
     static let operations: [any ClientOperation.Type] = [
         ClientSend.self, ClientAck.self, ClientRead.self, ClientChange.self, ClientSignal.self, ClientFocus.self,
-        ClientSubscription.self, ClientToken.self, ClientPing.self, ClientCall.self,
+        ClientSubscription.self, ClientToken.self, ClientPing.self, ClientCall.self, ClientOverview.self,
+        ClientDescribe.self,
     ]
     private static let byOp = operations.flatMap { operation in operation.ops.map { (op: $0, operation: operation) } }
 

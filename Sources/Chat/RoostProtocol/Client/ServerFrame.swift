@@ -38,8 +38,8 @@ package enum ServerFrame: Sendable, Equatable {
     case unknown(op: String)
 
     /// How many levels deeper a node's frame may hold a message's content than the frame that sent it. The deepest
-    /// place is a conversation's `last_message`.
-    static let extraDepth = 2
+    /// place is the `last_message` of a conversation in an overview's list.
+    static let extraDepth = 4
 
     /// Parses a frame. Unknown fields are ignored.
     package init(parsing text: ByteBuffer) throws(FrameError) {

@@ -38,12 +38,17 @@ package struct PresenceWatch: Sendable {
     /// Who went within the debounce, and when.
     private var left: [UserID: UInt64] = [:]
     private var leavings: Deque<(at: UInt64, user: UserID)> = []
+    /// The users whom each session is about to watch, if it may.
+    private var expected: [UInt32: [UserID]] = [:]
+    private var expectedCount = 0
     /// Pairs of a session and a user.
     package private(set) var subscriptions = 0
 
     struct Watched: Sendable {
         /// Ascending.
         var sessions: ContiguousArray<UInt32> = []
+        /// How many sessions are about to watch the user.
+        var expectations: Int32 = 0
         /// As the presence table has it.
         var isOnline: Bool
         /// The debounced state. Nil if not known yet.
@@ -57,6 +62,8 @@ package struct PresenceWatch: Sendable {
         /// The time has changed since it was asked for, so the answer may be old.
         var isAnswerOld = false
         var isQuiet: Bool = false
+
+        var isWanted: Bool { !sessions.isEmpty || expectations > 0 }
     }
 
     enum Told: Sendable, Equatable {
@@ -89,6 +96,41 @@ package struct PresenceWatch: Sendable {
     package func users(of slot: UInt32) -> [UserID] { subscribers[slot]?.told.keys.sorted() ?? [] }
 
     // MARK: Who watches whom
+
+    /// Begins to follow users while it is checked whether a session may watch them, so that their details can be read in
+    /// the same round. The session is told nothing of them before `subscribe`. Does nothing if there is no room.
+    /// - Returns: the users whose details nobody is reading yet. The caller must read them, and call `seen` for each.
+    package mutating func expect(_ users: [UserID], by slot: UInt32, now: UInt64, isOnline: (UserID) -> Bool)
+        -> [UserID]
+    {
+        endExpecting(by: slot)
+        guard subscriptions + expectedCount + users.count <= limits.subscriptions else { return [] }
+        expected[slot] = users
+        expectedCount += users.count
+        return users.filter { user in
+            var state = watched[user] ?? begin(user, isOnline: isOnline(user), now: now)
+            let asks = !state.isAsked
+            state.expectations += 1
+            state.isAsked = true
+            watched[user] = state
+            return asks
+        }
+    }
+
+    package mutating func endExpecting(by slot: UInt32) {
+        for user in expected.removeValue(forKey: slot) ?? [] {
+            expectedCount -= 1
+            watched[user]?.expectations -= 1
+            forgetIfUnwanted(user)
+        }
+    }
+
+    private mutating func forgetIfUnwanted(_ user: UserID) {
+        if watched[user]?.isWanted == false { watched[user] = nil }
+    }
+
+    /// Whether the user's details have been doubted since they were asked for, so that the result may be old.
+    package func isDoubted(_ user: UserID) -> Bool { watched[user]?.isAnswerOld == true }
 
     /// Replaces what a session watches. Those that stay are not told again. False, and nothing changes, where there is
     /// no room for so many.
@@ -133,6 +175,7 @@ package struct PresenceWatch: Sendable {
 
     /// The session is gone.
     package mutating func end(_ slot: UInt32) {
+        endExpecting(by: slot)
         for user in subscribers[slot]?.told.keys.sorted() ?? [] { leave(user, slot) }
         subscribers[slot] = nil
         ready.remove(slot)
@@ -166,7 +209,7 @@ package struct PresenceWatch: Sendable {
             return
         }
         watched[user]?.sessions.remove(at: place)
-        if watched[user]?.sessions.isEmpty == true { watched[user] = nil }
+        forgetIfUnwanted(user)
     }
 
     // MARK: Who is online
@@ -342,7 +385,7 @@ extension PresenceWatch {
         for user in watchedUsers {
             guard let state = watched[user] else { continue }
             pairs -= state.sessions.count
-            if state.sessions.isEmpty { broken.append("\(user): watched by nobody") }
+            if !state.isWanted { broken.append("\(user): watched by nobody") }
             if zip(state.sessions, state.sessions.dropFirst()).contains(where: { $0 >= $1 }) {
                 broken.append("\(user): sessions out of order")
             }

@@ -35,7 +35,7 @@ final class NewsWatch: WorkloadWatch, @unchecked Sendable {
 
     func begin() {
         for device in workload.devices where clients.isEmpty || random(0...1) == 0 {
-            clients.append(NewsClient(device, in: cluster))
+            clients.append(NewsClient(device, in: cluster, usesOverview: random(0...2) > 0))
             device.disconnect()
         }
     }

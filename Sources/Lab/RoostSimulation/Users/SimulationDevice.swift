@@ -36,6 +36,8 @@ package final class SimulationDevice: @unchecked Sendable {
     package var backlog: UInt64?
     /// Without it, its sessions get no `conversation` frames.
     package var describe: ConversationDescriber?
+    /// Returns what responds to `overview` frames in a session at the given node.
+    package var overview: (@Sendable (NodeID) -> Overview.Writer?)?
     /// UNIX seconds.
     package var tokenExpires = 1e11
     package var token: TokenStamp?
@@ -173,6 +175,7 @@ package final class SimulationDevice: @unchecked Sendable {
             user: user, device: device, start: start, speaksRoostV1: true, clientAcks: true, features: asked,
             tokenExpires: tokenExpires, token: token, checkToken: check)
         request.describe = describe ?? (asked.contains(.state) ? describer(target) : nil)
+        request.overview = overview?(target)
         request.backlog = backlog
         request.backing = backing
         request.seen = followsSDKRules ? seen : nil
@@ -193,7 +196,7 @@ package final class SimulationDevice: @unchecked Sendable {
 
     /// Describes conversations as the server does.
     private func describer(_ node: NodeID) -> ConversationDescriber {
-        { [cluster, user, isLean = features.contains("lean")] conversation, done in
+        { [cluster, user] conversation, isLean, done in
             cluster.ask(node, { await $0.describe(conversation, for: user, isLean: isLean) }, then: done)
         }
     }

@@ -19,7 +19,7 @@ extension Node {
         } else if user.onCore({ $0.admit(device) }) {
             gossip.announce(device)
             watchers.changed(user.id)
-            streams.join(device, to: admitted.partitions)
+            if !device.onCore({ $0.isHeld }) { streams.join(device, to: admitted.partitions) }
             device.onCore { $0.start(isRewound: admitted.isRewound) }
             for feature in features.all { feature.opened(device) }
         }

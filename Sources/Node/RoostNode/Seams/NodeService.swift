@@ -159,6 +159,8 @@ package struct SessionRequest: Sendable {
     package var checkToken: TokenCheck?
     /// Nil if the session gets no `conversation` frames.
     package var describe: ConversationDescriber?
+    /// Nil if the session gets no `overview` frame.
+    package var overview: Overview.Writer?
     package init(
         user: UserID, device: DeviceID, start: Start, speaksRoostV1: Bool, clientAcks: Bool,
         features: SessionFeatures = [], tokenExpires: Double, tokenIssued: Double? = nil, token: TokenStamp? = nil,
@@ -180,7 +182,7 @@ package struct SessionRequest: Sendable {
 
 /// Renders a conversation as the HTTP API does. Calls back on the core executor, with nil if it is unavailable.
 package typealias ConversationDescriber =
-    @Sendable (ConversationID, @escaping @Sendable (ConversationFrame?) -> Void) -> Void
+    @Sendable (ConversationID, _ isLean: Bool, @escaping @Sendable (ConversationFrame?) -> Void) -> Void
 
 package typealias TokenCheck = @Sendable (String, @escaping @Sendable (TokenVerdict) -> Void) -> Void
 

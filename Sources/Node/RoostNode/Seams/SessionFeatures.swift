@@ -2,7 +2,7 @@
 package struct SessionFeatures: OptionSet, Sendable {
     /// The features' names in the client protocol. A name's index is the number of its bit.
     static let names: [String] = [
-        "buttons", "calls", "changes", "lean", "notices", "polls", "signals", "state", "streams",
+        "buttons", "calls", "changes", "lean", "notices", "overview", "polls", "signals", "state", "streams",
     ]
 
     package static let calls: Self = Self(names: ["calls"])
@@ -10,6 +10,8 @@ package struct SessionFeatures: OptionSet, Sendable {
     package static let changes: Self = Self(names: ["changes"])
     package static let lean: Self = Self(names: ["lean"])
     package static let notices: Self = Self(names: ["notices"])
+    /// The client sends `overview` at once, so the session waits for that before it asks the leaders for anything.
+    package static let overview: Self = Self(names: ["overview"])
     package static let polls: Self = Self(names: ["polls"])
     /// What others are doing, such as typing.
     package static let signals: Self = Self(names: ["signals"])

@@ -11,6 +11,10 @@ package struct ListState: Sendable, Equatable {
     /// A client that passes this state gets the whole list.
     package static let unusable: ListState = ListState()
 
+    /// The error message for a `since` that cannot be decoded.
+    package static let complaint: String =
+        "since is not a state: pass the state of an earlier list unchanged, or leave since out"
+
     /// A hash of the cluster, the user and the filter. A state is valid only for the list that it came from.
     private var scope: UInt64 = 0
     /// When the client got the whole list, in seconds since 1970.

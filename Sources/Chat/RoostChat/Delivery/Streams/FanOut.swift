@@ -84,7 +84,13 @@ struct FanOut: Sendable {
                 if let revealed, !state.canRead(user, conversation, revealed) { continue }
                 for session in sessions {
                     let cursor = cursors.cursor(of: user, session, event, committed: committed, state)
-                    output.add(DeliverTarget(slot: session.slot, cursor: cursor), of: event, to: session.node)
+                    var target = DeliverTarget(slot: session.slot, cursor: cursor)
+                    if session.wantsNotices {
+                        target.notice = state.conversations.reading(position) {
+                            NoticeTerms(of: event.message, for: user, in: $0)
+                        }
+                    }
+                    output.add(target, of: event, to: session.node)
                 }
             }
             output.end(event)

@@ -19,6 +19,8 @@ package struct SubscribedSession: Sendable, Equatable, WireValue {
     package var isLean: Bool = false
     /// It was subscribed before, and so has had the news that the request's `Resumption` names.
     package var isResumed: Bool = false
+    /// Its deliveries are to have `NoticeTerms`.
+    package var wantsNotices: Bool = false
     package init(
         slot: UInt32, session: SessionID, generation: Generation, user: UserID, device: DeviceID, startAt: Int64,
         signals: Bool = false
@@ -42,8 +44,8 @@ package struct SubscribedSession: Sendable, Equatable, WireValue {
         buffer.writeID(user)
         buffer.writeDevice(device)
         startAt.encode(into: &buffer)
-        let resumedBit: UInt8 = isResumed ? 8 : 0
-        buffer.writeByte((signals ? 1 : 0) | (untoldMilliseconds == nil ? 0 : 2) | (isLean ? 4 : 0) | resumedBit)
+        let laterBits: UInt8 = (isResumed ? 8 : 0) | (wantsNotices ? 16 : 0)
+        buffer.writeByte((signals ? 1 : 0) | (untoldMilliseconds == nil ? 0 : 2) | (isLean ? 4 : 0) | laterBits)
         if let untoldMilliseconds { buffer.writeVarint(untoldMilliseconds) }
     }
 
@@ -52,9 +54,10 @@ package struct SubscribedSession: Sendable, Equatable, WireValue {
         try self.init(
             slot: buffer.read(), session: buffer.read(), generation: buffer.read(), user: buffer.read(),
             device: buffer.read(), startAt: buffer.read())
-        let bits: UInt8 = try buffer.readBits("flag", below: 16)
+        let bits: UInt8 = try buffer.readBits("flag", below: 32)
         isLean = bits & 4 != 0
         isResumed = bits & 8 != 0
+        wantsNotices = bits & 16 != 0
         (signals, untoldMilliseconds) = (bits & 1 != 0, bits & 2 != 0 ? try buffer.readVarint() : nil)
     }
 }
@@ -213,16 +216,20 @@ package struct SubscriptionEnd: FrameItem, Sendable, Equatable {
 package struct DeliverTarget: Sendable, Equatable {
     package var slot: UInt32
     package var cursor: UInt64
+    package var notice: NoticeTerms = .unknown
 }
 
+/// The terms of the notice take the bits above those of the slot.
 extension DeliverTarget: WireValue {
     package func encode(into buffer: inout ByteBuffer) {
-        buffer.writeVarint(slot)
+        buffer.writeVarint(UInt64(slot) | UInt64(notice.rawValue) << 32)
         buffer.writeVarint(cursor)
     }
 
     package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
-        self.init(slot: try UInt32(reading: &buffer), cursor: try buffer.readVarint())
+        let word: UInt64 = try buffer.readVarint()
+        guard let notice = NoticeTerms(rawValue: UInt8(clamping: word >> 32)) else { throw .invalid("slot") }
+        self.init(slot: UInt32(truncatingIfNeeded: word), cursor: try buffer.readVarint(), notice: notice)
     }
 }
 

@@ -18,6 +18,7 @@ package struct SubscriptionTable: Sendable {
         package var signals: Bool
         package var wantsState: Bool
         package var isLean: Bool
+        package var wantsNotices: Bool
         package var device: DeviceID
         package var startAt: Int64
         fileprivate var digest: UInt64
@@ -142,8 +143,8 @@ package struct SubscriptionTable: Sendable {
         byUser[session.user, default: []].append(
             Subscriber(
                 node: node, slot: session.slot, signals: session.signals,
-                wantsState: session.untoldMilliseconds != nil, isLean: session.isLean, device: session.device,
-                startAt: session.startAt,
+                wantsState: session.untoldMilliseconds != nil, isLean: session.isLean,
+                wantsNotices: session.wantsNotices, device: session.device, startAt: session.startAt,
                 digest: session.digest))
         return place
     }

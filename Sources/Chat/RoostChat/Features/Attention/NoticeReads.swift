@@ -17,6 +17,11 @@ package struct NotifyPreferences: Sendable, Equatable, WireRecord {
         self.isQuiet = isQuiet
     }
 
+    /// Returns the preferences with only those blocked people who are among `senders`.
+    package func about(_ senders: [UserID]) -> Self {
+        Self(level: level, blocked: blocked.filter(senders.contains), isQuiet: isQuiet)
+    }
+
     package static var fields: some WireFields<Self> { FieldList({ ($0.level, $0.blocked, $0.isQuiet) }, Self.init) }
 }
 
@@ -39,9 +44,9 @@ package struct NotifyPreferencesRead: Sendable, Equatable, DeclaredRead, WireRec
         .answer(
             users.map { user in
                 guard let account = replica.state.account(user) else { return .standard }
-                return NotifyPreferences(
-                    level: account.quiet.level, blocked: account.blocked.filter(senders.contains),
-                    isQuiet: replica.isQuiet(account))
+                let isQuiet = replica.isQuiet(account)
+                return NotifyPreferences(level: account.quiet.level, blocked: account.blocked, isQuiet: isQuiet)
+                    .about(senders)
             })
     }
 }

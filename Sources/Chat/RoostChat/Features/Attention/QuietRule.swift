@@ -2,7 +2,7 @@ public import RoostCore
 public import RoostModel
 
 enum QuietFeature: Feature {
-    static let reads: [any DeclaredRead.Type] = [QuietRead.self]
+    static let reads: [any DeclaredRead.Type] = [QuietRead.self, WatchedRead.self]
 }
 
 /// Returns the seconds by which a time zone is ahead of UTC at a moment, which is given in UNIX seconds.
@@ -66,12 +66,14 @@ package struct QuietRead: Sendable, Equatable, DeclaredRead, WireRecord {
     public static var fields: some WireFields<Self> { FieldList({ $0.users }, Self.init(of:)) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[Found]> {
-        .answer(
-            users.compactMap(replica.state.account).compactMap { account in
-                account.quiet.lifetime(at: replica.time).map {
-                    Found(user: account.user, isQuiet: replica.isQuiet(account), lifetime: $0)
-                }
-            })
+        .answer(users.compactMap(replica.state.account).compactMap { Found($0, in: replica) })
+    }
+}
+
+extension QuietRead.Found {
+    init?(_ account: AccountRecord, in replica: ReplicaView) {
+        guard let lifetime = account.quiet.lifetime(at: replica.time) else { return nil }
+        self.init(user: account.user, isQuiet: replica.isQuiet(account), lifetime: lifetime)
     }
 }
 

@@ -5,6 +5,21 @@ internal import RoostStorageAPI
 
 /// Sends this node's proposals and reads to the leader, and retries until they are answered or time out.
 final class LeaderCalls: NodePart {
+    /// One of several reads that are made at once, each on its own terms.
+    struct Call {
+        fileprivate let request: ReadRequest
+        fileprivate let partition: PartitionID
+        fileprivate let patience: Patience
+        fileprivate let deadline: UInt64?
+
+        init(_ read: some PartitionRead, of partition: PartitionID, _ patience: Patience = .waits, deadline: UInt64?) {
+            request = read.request
+            self.partition = partition
+            self.patience = patience
+            self.deadline = deadline
+        }
+    }
+
     let life: NodeLife
     private let links: Links
     private let streams: IncomingStreams
@@ -95,6 +110,16 @@ final class LeaderCalls: NodePart {
         let addressees: [NodeID] = streams.leaders(of: list.lazy.map(\.0))
         gather(list, completion) {
             call($0.1, partition: $0.0, patience: patience, deadline: deadline, addressees: addressees, $1)
+        }
+    }
+
+    /// Makes the reads at once. The outcomes are in their order.
+    func callEach(_ reads: [Call], _ completion: @escaping @Sendable ([CallOutcome]) -> Void) {
+        let addressees: [NodeID] = streams.leaders(of: reads.lazy.map(\.partition))
+        gather(reads, completion) {
+            call(
+                .read($0.request), partition: $0.partition, patience: $0.patience, deadline: $0.deadline,
+                addressees: addressees, $1)
         }
     }
 

@@ -10,8 +10,9 @@ extension Device {
     private static let bytesOfADelivery = 256
 
     /// A message from a stream. `tail` is the frame after its delivery number, encoded once for all receivers.
-    func deliver(_ message: Message, cursor: UInt64, tail: ByteBuffer) {
+    func deliver(_ message: Message, to target: DeliverTarget, tail: ByteBuffer) {
         guard socket != nil else { return }
+        let cursor = target.cursor
         reviewWatched(after: message)
         let (isOwn, written) = (isPassedOver(message), wantsState ? window.written(of: message.conversation) : nil)
         let decision = window.offer(
@@ -19,7 +20,7 @@ extension Device {
         if wantsState, written ?? cursor < message.seq, window.written(of: message.conversation) == message.seq {
             noteUpdates(after: message, isPassedOver: isOwn, isLate: false)
         }
-        if case .write(let n) = decision { writeMessage(n, message, tail, isLate: false) }
+        if case .write(let n) = decision { writeMessage(n, message, tail, isLate: false, target.notice) }
         performWindowActions()
     }
 
@@ -37,11 +38,11 @@ extension Device {
         return message.originDevice == request.device && message.sender == request.user
     }
 
-    private func writeMessage(_ n: UInt64, _ message: Message, _ tail: ByteBuffer, isLate: Bool) {
+    private func writeMessage(_ n: UInt64, _ message: Message, _ tail: ByteBuffer, isLate: Bool, _ terms: NoticeTerms) {
         context.counters.delivered.increment()
         write(OutgoingFrame(message.change == nil ? .message : .changed, n: n, tail: tail))
         if request.features.contains(.streams) { followAnswer(message, isLate: isLate) }
-        if wantsNotices { node.onCore { $0.features.notices.consider(message, for: self) } }
+        if wantsNotices { giveNotice(of: message, on: terms) }
     }
 
     func unread(_ conversation: ConversationID, cursor: UInt64, head: UInt64, lost: ClosedRange<UInt64>?) {
@@ -59,6 +60,9 @@ extension Device {
 
     /// Subscribes to those that are new. Their leaders say what is unread, so it misses nothing that was sent before.
     func follow(_ partitions: PartitionSet) {
+        // A held session has not subscribed to its first partitions yet, and must not take them for new ones.
+        if isHeld, partitions.all.allSatisfy({ self.partitions.all[$0] }) { return }
+        release()
         let new = node.onCore { $0.streams.join(self, to: partitions) }
         self.partitions.add(new)
         if wantsNews, request.describe != nil { outdated.expect(new) }
@@ -146,7 +150,7 @@ extension Device {
             }
             if case .write(let n) = decision {
                 context.counters.redelivered.increment()
-                writeMessage(n, message, MessageFrame.encodeTail(message), isLate: true)
+                writeMessage(n, message, MessageFrame.encodeTail(message), isLate: true, .unknown)
             }
         }
         endRead(conversation, through: backlog.through, last: backlog.messages.last?.seq ?? after)

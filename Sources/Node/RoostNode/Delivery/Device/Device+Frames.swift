@@ -28,6 +28,8 @@ extension Device {
             case .focus(let shown): activity.show(shown.conversation)
             case .read(let mark): markRead(mark)
             case .call(let request): node.onCore { $0.features.switchboard.handle(request, from: self) }
+            case .overview(let asked): handle(asked)
+            case .describe(let asked): describeWithMembers(asked.conversation)
             case .ping: write(ByteBuffer(staticString: #"{"op":"pong"}"#))
             }
         } catch {

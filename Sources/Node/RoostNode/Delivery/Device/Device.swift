@@ -39,6 +39,10 @@ actor Device: CoreActor {
     var activity: ClientActivity
 
     // To the client.
+    /// Whether the session waits for the client's `overview` frame before it subscribes to its partitions.
+    var isHeld: Bool
+    var hasAskedForOverview = false
+    var notifying = NotifyingAccount()
     var partitions: SessionPartitions
     var window: DeliveryWindow
     var windowActions: [DeliveryWindow.Action] = []
@@ -69,6 +73,7 @@ actor Device: CoreActor {
             session: session, maxPending: context.configuration.limits.maxPendingSends,
             confirmsEveryMessage: request.speaksRoostV1)
         activity = ClientActivity(features: request.features)
+        isHeld = request.features.contains(.overview)
         partitions = SessionPartitions(admitted.partitions)
         window = DeliveryWindow(size: context.configuration.limits.window, planted: context.configuration.planted)
         backlogBudget = BacklogBudget(events: wantsState ? request.backlog : nil)

@@ -58,10 +58,11 @@ final class Entrance: NodePart {
         if let former = node.isolation.formerSession(for: request) {
             return .success(session(for: request, former.grant, in: former.partitions, at: node))
         }
-        let isRewound = await lacks(request.seen, at: node)
-        for _ in 0..<5 {
-            let read = SessionRead(user: request.user, device: request.device, token: request.token)
-            switch await node.readHome(read, .waits).map({ ($0.value, $0.footprint) }) {
+        var isRewound = false
+        for attempt in 0..<5 {
+            let (home, lacksSeen) = await check(request, seen: attempt == 0 ? request.seen : nil, at: node)
+            isRewound = isRewound || lacksSeen
+            switch home.map({ ($0.value, $0.footprint) }) {
             case .success((let grant?, var partitions)):
                 partitions[context.partition(of: request.user)] = true
                 guard life.phase == .serving else { return .failure(.draining) }
@@ -89,17 +90,22 @@ final class Entrance: NodePart {
         return .failure(.unavailable)
     }
 
-    /// Returns whether the cluster is known to lack a message that the device has. If the message's partition has no
-    /// leader, the session opens without the check, because the user's other conversations must keep working.
-    private func lacks(_ seen: SeenMessage?, at node: isolated Node) async -> Bool {
-        guard let seen else { return false }
-        let deadline = now + Self.patienceWithSeen
-        let outcome: CallOutcome = await withCheckedContinuation { continuation in
-            node.leaders.call(.read(seen.request), patience: .skipsLeaderless, deadline: deadline) {
-                continuation.resume(returning: $0)
-            }
+    /// Asks in one round whether the device may have a session, and whether the cluster lacks the message that the
+    /// device has `seen`. If the message's partition has no leader, it does not count as lacking, because the user's
+    /// other conversations must keep working.
+    private func check(_ request: SessionRequest, seen: SeenMessage?, at node: isolated Node) async
+        -> (home: Result<HomeAnswer<SessionGrant?>, Rejection>, lacksSeen: Bool)
+    {
+        let read = WithFootprint(SessionRead(user: request.user, device: request.device, token: request.token))
+        var calls = [LeaderCalls.Call(read, of: context.partition(of: request.user), deadline: CallDeadline.current)]
+        if let seen {
+            let partition = context.partition(of: seen.conversation)
+            calls.append(.init(seen, of: partition, .skipsLeaderless, deadline: now + Self.patienceWithSeen))
         }
-        return seen.result(outcome.answer) == .success(false)
+        let outcomes: [CallOutcome] = await withCheckedContinuation { continuation in
+            node.leaders.callEach(calls) { continuation.resume(returning: $0) }
+        }
+        return (read.result(outcomes[0].answer), seen?.result(outcomes[1].answer) == .success(false))
     }
 
     private func session(

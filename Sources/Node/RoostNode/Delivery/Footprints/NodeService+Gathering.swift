@@ -14,6 +14,22 @@ package struct Gathered<Value: Sendable>: Sendable {
     }
 }
 
+extension Gathered {
+    /// Decodes the partitions' results, which are in the order of `partitions`.
+    init<Read: PartitionRead>(
+        _ results: some Sequence<ReadAnswer>, of partitions: [PartitionID], to question: (PartitionID) -> Read
+    ) where Value == [(partition: PartitionID, answer: Read.Answer)] {
+        self.init(value: [])
+        value.reserveCapacity(partitions.count)
+        for (partition, result) in zip(partitions, results) {
+            switch question(partition).result(result) {
+            case .success(let answer): value.append((partition, answer))
+            case .failure(let rejection): failure = failure ?? rejection
+            }
+        }
+    }
+}
+
 /// Reads on behalf of a user. They ask only the partitions that they need, and wait for no partition that is down.
 extension NodeService {
     /// Returns the user's footprint: the partitions in which they are or were a member of a conversation. Returns all
@@ -31,16 +47,9 @@ extension NodeService {
     package func gather<Read: PartitionRead>(
         from partitions: [PartitionID], _ question: @Sendable (PartitionID) -> Read
     ) async -> Gathered<[(partition: PartitionID, answer: Read.Answer)]> {
-        var gathered = Gathered<[(partition: PartitionID, answer: Read.Answer)]>(value: [])
-        guard !partitions.isEmpty else { return gathered }
+        guard !partitions.isEmpty else { return Gathered(value: []) }
         let results = await read(among: partitions, .skipsLeaderless) { question($0).request }
-        for (partition, result) in zip(partitions, results) {
-            switch question(partition).result(result) {
-            case .success(let value): gathered.value.append((partition, value))
-            case .failure(let rejection): gathered.failure = gathered.failure ?? rejection
-            }
-        }
-        return gathered
+        return Gathered(results, of: partitions, to: question)
     }
 
     /// Returns the public profiles of the users, and omits unknown users. If a partition has no leader, any of its

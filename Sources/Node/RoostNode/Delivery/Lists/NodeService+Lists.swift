@@ -142,16 +142,18 @@ extension NodeService {
     ) async
         -> Gathered<ConversationList>
     {
-        let fresh = ListState(for: read, isLean: isLean, in: await clusterID(), at: wall())
-        let since: ListState? = given?.isUsable(inPlaceOf: fresh) == true ? given : nil
-        // The limit is chosen so that all partitions together describe at most about two pages of conversations.
-        let page = ConversationPageRead(
-            read, describing: 1 + 2 * read.limit / UInt32(max(1, footprint.count)))
-        var list = ConversationList(isWhole: since == nil, state: since ?? fresh, isLean: isLean)
-        list.askedAt = now()
-        let found = await gather(from: footprint) {
-            ListChangesRead(page, after: since?[$0] ?? .none, wantsRemoved: since != nil, isLean: isLean)
-        }
+        let query = ListQuery(read, since: given, isLean: isLean, in: await clusterID(), wall: wall(), now: now())
+        return await list(query, in: footprint, from: await gather(from: footprint) { query.read(of: $0, footprint) })
+    }
+
+    /// Makes a page of the list from the partitions' responses to the query.
+    func list(_ query: ListQuery, in footprint: [PartitionID], from found: Gathered<ListQuery.Responses>) async
+        -> Gathered<ConversationList>
+    {
+        let read = query.page
+        let since = query.since
+        let isLean = query.blank.isLean
+        var list = query.blank
         list.hasNewNames = found.value.contains(where: \.answer.hasNewNames)
         for (partition, changes) in found.value {
             if changes.mark == nil, since != nil { return await self.list(read, in: footprint, isLean: isLean) }

@@ -8,6 +8,8 @@ import RoostProtocol
 /// that cannot be written at once is remembered in `OutdatedParts` and looked up later, so no change is lost for good.
 extension Device {
     private static let retryMilliseconds = 1_000
+    /// A client's request for a conversation's members costs its user as much as so many messages of a backlog.
+    private static let describeCharge = 100
 
     var wantsNews: Bool { request.features.contains(.signals) || wantsState }
 
@@ -16,13 +18,23 @@ extension Device {
     func offer(_ text: ByteBuffer, about conversation: ConversationID) {
         // If the conversation is being looked up right now, the result may have older read marks. So the receipts must
         // be sent after that result.
-        let isBehind = outdated.current == .conversation(conversation)
+        let isBehind = [.conversation(conversation), .members(conversation)].contains(outdated.current)
         if socket?.isWritable == true, !isBehind { write(text) } else { refresh(.receipts(conversation)) }
     }
 
     /// Sends the client a description of the whole conversation, with its members.
     func describe(_ conversation: ConversationID) {
         if request.describe != nil { refresh(.conversation(conversation)) }
+    }
+
+    /// Responds to a client's `describe` frame. Beyond the user's rate limit, the client's next frames wait.
+    func describeWithMembers(_ conversation: ConversationID) {
+        let wait: UInt64? = user.onCore {
+            $0.charge(.backlog, Self.describeCharge, now: $0.context.clock.now())
+            return $0.wait(for: .backlog)
+        }
+        pauseReading(for: wait ?? 0)
+        refresh(.members(conversation))
     }
 
     /// Sends the current value of the part as soon as possible.
@@ -60,18 +72,20 @@ extension Device {
         switch part {
         case .team: refreshed(part, .success(TeamFrame().text))
         case .profile, .receipts: node.onCore { $0.features.refresher.add(self, to: part) }
-        case .conversation(let id):
+        case .conversation(let id), .members(let id):
             guard let describe = request.describe else { return refreshed(part, .success(nil)) }
-            describe(id) { [weak self] description in self?.onCore { $0.described(id, as: description) } }
+            describe(id, isLean && part != .members(id)) { [weak self] description in
+                self?.onCore { $0.described(part, of: id, as: description) }
+            }
         }
     }
 
-    private func described(_ conversation: ConversationID, as description: ConversationFrame?) {
+    private func described(_ part: ShownPart, of conversation: ConversationID, as description: ConversationFrame?) {
         let isFinal = description?.hasOldProfiles == false
         if let description, socket != nil, isFinal || outdated.noteWritten(description.text) {
             write(description, of: conversation)
         }
-        refreshed(.conversation(conversation), isFinal ? .success(nil) : .failure(.unavailable))
+        refreshed(part, isFinal ? .success(nil) : .failure(.unavailable))
     }
 
     /// Finishes the lookup of a part, and retries it later if it has failed.

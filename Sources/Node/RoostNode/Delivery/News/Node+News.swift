@@ -20,7 +20,12 @@ extension Node {
     private func receive(_ news: AccountNews, of partition: PartitionID) {
         switch news {
         case .account(let user):
-            for device in devices(of: user) { device.onCore { if $0.wantsNews { $0.refresh(.profile(user)) } } }
+            for device in devices(of: user) {
+                device.onCore {
+                    $0.accountChanged()
+                    if $0.wantsNews { $0.refresh(.profile(user)) }
+                }
+            }
         case .presence(let user): watchers.readAgain([user])
         case .block(let blocker, let user):
             for device in devices(of: user) { device.user.onCore { $0.reviewWatched(by: device) { $0 == blocker } } }

@@ -7,6 +7,8 @@ import RoostModel
 /// values.
 enum ShownPart: Sendable, Hashable {
     case conversation(ConversationID)
+    /// A conversation with its members, even if the session is lean.
+    case members(ConversationID)
     case receipts(ConversationID)
     /// A user's profile. For the session's own user, it also stands for their account.
     case profile(UserID)

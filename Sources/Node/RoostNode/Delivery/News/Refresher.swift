@@ -50,7 +50,7 @@ final class Refresher: NodeFeature {
                 let person = result.map { $0.map { Person($0).current(at: context.clusterTime) } }
                 done(person.map { $0.map { [ViewedFrame(UserFrame($0).text, for: viewers)] } ?? [] })
             }
-        case .conversation, .team: done(.success([]))
+        case .conversation, .members, .team: done(.success([]))
         }
     }
 }

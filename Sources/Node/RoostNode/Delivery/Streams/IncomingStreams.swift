@@ -170,8 +170,11 @@ final class IncomingStreams: NodePart {
 
     /// Subscribes a device to the partitions. The open requests are sent at the end of the event loop's turn. Returns
     /// the partitions that the device had not subscribed to before.
+    /// - Parameter atOnce: whether the requests need not wait for other sessions, because packets leave for the same
+    ///   leaders in this turn anyway.
     @discardableResult
-    func join(_ device: Device, to partitions: PartitionSet) -> [PartitionID] {
+    func join(_ device: Device, to partitions: PartitionSet, atOnce: Bool = false) -> [PartitionID] {
+        if atOnce { notBefore = 0 }
         life.needTurn()
         return subscriptions.add(device.subscription, to: partitions, now: now)
     }
@@ -278,6 +281,7 @@ final class IncomingStreams: NodePart {
         let answered = device.onCore { $0.partitions.answered }
         var session = given
         session.isResumed = isReopened && partitions.allSatisfy { answered[$0] && toldIndexes[Int($0.value)].whole > 0 }
+        session.wantsNotices = device.wantsNotices && links.spoken >= NoticeTerms.since
         guard device.wantsState else { return session }
         let wholeAt: UInt64 = isReopened ? partitions.map { self.wholeAt[Int($0.value)] }.min() ?? 0 : 0
         let untold = min(now - device.openedAt, now - wholeAt + Self.newsMargin) + Self.newsMargin
@@ -429,7 +433,7 @@ final class IncomingStreams: NodePart {
             // The message is encoded once for all its receivers on this node.
             let tail = MessageFrame.encodeTail(item.message)
             for target in item.targets {
-                users.device(target.slot)?.onCore { $0.deliver(item.message, cursor: target.cursor, tail: tail) }
+                users.device(target.slot)?.onCore { $0.deliver(item.message, to: target, tail: tail) }
             }
         }
     }

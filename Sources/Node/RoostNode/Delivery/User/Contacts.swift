@@ -22,6 +22,9 @@ package enum Reception: Sendable {
 /// Finds out whose presence a user may watch, and whom they may write to. No single node knows that, so this asks the
 /// leaders of the partitions that hold the user's conversations and the accounts involved.
 struct Contacts: NodePart {
+    /// The nanoseconds after which a check in one round is given up. It asks some partitions that it may not need.
+    private static let oneRoundPatience: UInt64 = 1_000_000_000
+
     let life: NodeLife
     let leaders: LeaderCalls
     let replicas: Replicas
@@ -44,6 +47,43 @@ struct Contacts: NodePart {
             guard let found else { return completion(nil, []) }
             contacts.leaveOutBlocking(user, among: found) { completion($0, Set(found).subtracting($0 ?? []).sorted()) }
         }
+    }
+
+    /// Does the same as `find` in one round instead of three, and also reads what `Watchers` needs to show the users. If
+    /// the session lacks a partition of its user's conversations, or a read fails, this method falls back on `find`.
+    func find(
+        for device: Device, among users: [UserID],
+        _ completion: @escaping @Sendable (_ contacts: [UserID]?, _ blocking: [UserID]) -> Void
+    ) {
+        let user = device.user.id
+        let others = users.filter { $0 != user }
+        guard !others.isEmpty else { return completion(users, []) }
+        let unread = device.node.onCore { $0.watchers.expect(users, by: device.slot) }
+        let footprint = device.onCore { $0.partitions.all }
+        let partitions = footprint.all
+        let home = WithFootprint(AccountRead(user))
+        let shared = ContactsRead(of: user, among: others)
+        let accounts = Dictionary(grouping: users, by: context.partition)
+        let homes = accounts.keys.sorted()
+        @Sendable func watched(in home: PartitionID) -> WatchedRead { WatchedRead(accounts[home] ?? [], by: user) }
+        let calls: [(PartitionID, CallKind)] =
+            [(context.partition(of: user), .read(home.request))]
+            + partitions.map { [kind = CallKind.read(shared.request)] in ($0, kind) }
+            + homes.map { ($0, .read(watched(in: $0).request)) }
+        let answered = callback { (contacts, outcomes: [CallOutcome]) in
+            let results = outcomes.map(\.answer)
+            let found = Gathered(results.dropFirst(), of: partitions) { _ in shared }
+            let read = Gathered(results.suffix(homes.count), of: homes, to: watched)
+            let details = read.failure == nil ? read.value.flatMap(\.answer) : nil
+            contacts.report { $0.watchers.learn(details, of: unread) }
+            guard found.failure == nil, let details, let actual = try? home.result(results[0]).get().footprint,
+                actual.all.allSatisfy({ footprint[$0] })
+            else { return contacts.find(of: user, among: users, completion) }
+            let known = Set(found.value.flatMap(\.answer) + users.filter { $0 == user })
+            let blocking = known.intersection(details.filter(\.hasBlockedWatcher).map(\.user))
+            completion(known.subtracting(blocking).sorted(), blocking.sorted())
+        }
+        leaders.callEach(calls, .skipsLeaderless, deadline: now + Self.oneRoundPatience, answered)
     }
 
     /// Checks again whether the user may see the presence of `users`, whom they already watch. Unlike `find`, it trusts

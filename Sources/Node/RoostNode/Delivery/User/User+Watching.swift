@@ -21,6 +21,8 @@ struct Watch {
     var isUnderWay = false
     /// The earliest time for the next check, in nanoseconds on the node's clock.
     var notBefore: UInt64 = 0
+    /// The time until which a new list needs a check only for the users who are new on it.
+    var trustedUntil: UInt64 = 0
     var timer: (any ScheduledTimer)?
     /// The users whose presence the device watches.
     var users: [UserID] = []
@@ -51,50 +53,66 @@ extension User {
         scheduleReview(device.slot)
     }
 
-    private func check(_ slot: UInt32) {
-        guard let watch = watches[slot], !watch.isUnderWay, let wanted = watch.waiting else { return }
+    /// Checks the list that is waiting, if its time has come. The users of the former list are not checked again unless
+    /// they are doubted or the periodic check would soon be due, because reviews have kept them up to date.
+    func check(_ slot: UInt32) {
+        guard let watch = watches[slot], !watch.isUnderWay, let wanted = watch.waiting,
+            !watch.device.onCore({ $0.isHeld })
+        else { return }
         let now = context.clock.now()
-        let wait = now < watch.notBefore ? watch.notBefore - now : rates.takeCheck(of: wanted.users.count, now: now)
+        let isWhole = now >= watch.trustedUntil
+        let settled = isWhole ? [] : watch.blocking.union(watch.users).subtracting(watch.doubted)
+        let asked = wanted.users.filter { !settled.contains($0) }
+        let wait = now < watch.notBefore ? watch.notBefore - now : rates.takeCheck(of: asked.count, now: now)
         if let wait { return setTimer(of: slot, after: wait) { $0.check(slot) } }
         watches[slot]?.waiting = nil
         watches[slot]?.wanted = wanted
         watches[slot]?.doubted = []
         watches[slot]?.isUnderWay = true
         watches[slot]?.notBefore = now + Watch.interval
+        if isWhole { watches[slot]?.trustedUntil = now + recheckInterval / 2 }
         watch.device.node.onCore {
-            Contacts.of($0).find(of: self.id, among: wanted.users) { [weak self] contacts, blocking in
-                self?.onCore { $0.checked(slot, wanted, contacts, blocking: blocking) }
+            Contacts.of($0).find(for: watch.device, among: asked) { [weak self] contacts, blocking in
+                self?.onCore { $0.checked(slot, wanted, among: Set(asked), contacts, blocking: blocking) }
             }
         }
     }
 
-    private func checked(_ slot: UInt32, _ wanted: ClientSubscription, _ contacts: [UserID]?, blocking: [UserID]) {
+    private func checked(
+        _ slot: UInt32, _ wanted: ClientSubscription, among asked: Set<UserID>, _ contacts: [UserID]?,
+        blocking: [UserID]
+    ) {
         guard let watch = watches[slot] else { return }
+        let isAccepted = contacts.map { accept(wanted, among: asked, $0, blocking: blocking, for: watch, isNew: true) }
+        watch.device.node.onCore { $0.watchers.endExpecting(by: slot) }
         defer { afterCheck(slot) }
-        guard let contacts else {
-            watches[slot]?.wanted = watch.accepted
-            watches[slot]?.doubted = Set(watch.accepted?.users ?? [])
-            return watch.device.onCore {
-                $0.refuse(
-                    .unavailable, "presence: the users you may watch cannot be looked up right now", id: wanted.id,
-                    retryAfter: $0.random(in: 500...1_500))
-            }
-        }
-        guard !accept(wanted, contacts, blocking: Set(blocking), for: watch, isNew: true) else { return }
+        guard isAccepted != true else { return }
+        watches[slot]?.wanted = watch.accepted
+        watches[slot]?.doubted = Set(watch.accepted?.users ?? [])
         watch.device.onCore {
+            guard contacts == nil else {
+                return $0.refuse(
+                    .rateLimited, "presence: this node watches too many users", id: wanted.id,
+                    retryAfter: $0.random(in: 5_000...15_000))
+            }
             $0.refuse(
-                .rateLimited, "presence: this node watches too many users", id: wanted.id,
-                retryAfter: $0.random(in: 5_000...15_000))
+                .unavailable, "presence: the users you may watch cannot be looked up right now", id: wanted.id,
+                retryAfter: $0.random(in: 500...1_500))
         }
     }
 
     /// Puts the result of a check into force, and tells the device. Returns false if the node would exceed its limit of
     /// presence subscriptions.
+    /// - Parameter asked: the users who were checked. The others on the list keep their standing.
     private func accept(
-        _ list: ClientSubscription, _ contacts: [UserID], blocking: Set<UserID>, for watch: Watch, isNew: Bool
+        _ list: ClientSubscription, among asked: Set<UserID>, _ found: [UserID], blocking blockers: [UserID],
+        for watch: Watch, isNew: Bool
     ) -> Bool {
         let slot = watch.device.slot
-        let others = Set(list.users).subtracting(contacts)
+        let listed = Set(list.users)
+        let contacts = Set(watch.users).subtracting(asked).union(found).intersection(listed).sorted()
+        let blocking = watch.blocking.subtracting(asked).union(blockers).intersection(listed)
+        let others = listed.subtracting(contacts)
         guard watch.device.node.onCore({ $0.watchers.subscribe(slot, to: contacts, refusing: others.sorted()) }) else {
             return false
         }
@@ -124,10 +142,12 @@ extension User {
         watch.timer?.cancel()
         guard watch.doubted.isEmpty else { return scheduleReview(slot) }
         guard !watch.users.isEmpty else { return }
-        let interval = UInt64(context.configuration.timing.presenceRecheckSeconds) * 1_000_000_000
+        let interval = recheckInterval
         // The delay is random, so that devices that connected together are not rechecked together.
         setTimer(of: slot, after: watch.device.onCore { $0.random(in: interval / 2...interval) }) { $0.recheck(slot) }
     }
+
+    private var recheckInterval: UInt64 { UInt64(context.configuration.timing.presenceRecheckSeconds) * 1_000_000_000 }
 
     /// Schedules a check of the doubted users. The delay lets more of them share the check. The client may also send
     /// its list again meanwhile, which makes the check unnecessary.
@@ -154,10 +174,7 @@ extension User {
             watches[slot]?.doubted.formUnion(asked)
             return
         }
-        let listed = Set(list.users)
-        let users = Set(watch.users).subtracting(asked).union(listed.intersection(contacts))
-        let blockers = watch.blocking.subtracting(asked).union(listed.intersection(blocking))
-        _ = accept(list, users.sorted(), blocking: blockers, for: watch, isNew: false)
+        _ = accept(list, among: asked, contacts, blocking: blocking, for: watch, isNew: false)
     }
 
     /// Checks all watched users again. Every change of permission should cause a review, so this periodic check is only

@@ -10,6 +10,8 @@ final class Users {
     private static let maxAbsent = 65_536
     /// How long a new session waits for a partition without a leader, in nanoseconds.
     private static let openingPatience: UInt64 = 5_000_000_000
+    /// How long a new session waits for the `overview` frame that its client has announced, in nanoseconds.
+    private static let overviewPatience: UInt64 = 1_000_000_000
 
     private let life: NodeLife
     private var present: [UserID: User] = [:]
@@ -26,6 +28,7 @@ final class Users {
     /// session.
     private var heartbeats: Deque<(due: UInt64, slot: UInt32)> = []
     private var openings: Deque<(due: UInt64, slot: UInt32)> = []
+    private var held: Deque<(due: UInt64, slot: UInt32)> = []
     /// The devices that have frames to write at the end of this turn of the event loop.
     private var marked: [Device] = []
 
@@ -81,6 +84,7 @@ final class Users {
         devices[device.slot] = device
         scheduleHeartbeat(of: device.slot)
         openings.append((now + Self.openingPatience, device.slot))
+        if device.onCore({ $0.isHeld }) { held.append((now + Self.overviewPatience, device.slot)) }
         return device
     }
 
@@ -103,6 +107,10 @@ final class Users {
 
     func tick() {
         let now = now
+        while let (due, slot) = held.first, due <= now {
+            held.removeFirst()
+            devices[slot]?.onCore { $0.release() }
+        }
         while let (due, slot) = openings.first, due <= now {
             openings.removeFirst()
             devices[slot]?.onCore { $0.openIncomplete() }

@@ -6,8 +6,9 @@ import RoostProtocol
 
 /// Tells sessions that were opened with `features=notices` which of the messages they receive should notify the user.
 ///
-/// Deciding that takes reads from the leaders, which are made in *rounds*. All sessions of a conversation share each
-/// round, and messages that arrive during a round wait for the next one.
+/// A session decides most messages by itself, with the `NoticeTerms` of their delivery. The others take reads from the
+/// leaders, which are made in *rounds*. All sessions of a conversation share each round, and messages that arrive during
+/// a round wait for the next one.
 final class NoticeSender: NodeFeature {
     private typealias Asker = (device: Device, request: NoticeRequest)
 
@@ -43,12 +44,14 @@ final class NoticeSender: NodeFeature {
         if isFirst { schedule(after: 0) { $0.beginRound(conversation) } }
     }
 
-    /// Begins a round by reading the notification preferences of its users. If an account cannot be read, the default
-    /// preferences apply, so that its user misses nothing.
+    /// Begins a round by reading the notification preferences of those users whose sessions have no copy. If an account
+    /// cannot be read, the default preferences apply, so that its user misses nothing.
     private func beginRound(_ conversation: ConversationID) {
         guard let askers = rounds.begin(conversation)?.values.elements else { return }
         let senders = Set(askers.lazy.flatMap(\.request.candidates).map(\.subject.sender)).sorted()
-        let reads = Dictionary(grouping: askers.map(\.request.user)) { context.partition(of: $0) }
+        let known = askers.map { $0.device.onCore { $0.notifying.preferences(in: $0.context)?.about(senders) } }
+        let unknown = zip(askers, known).compactMap { $1 == nil ? $0.request.user : nil }
+        let reads = Dictionary(grouping: unknown) { context.partition(of: $0) }
             .sorted { $0.key < $1.key }.map {
                 (home: $0.key, read: NotifyPreferencesRead(of: $0.value, about: senders))
             }
@@ -59,7 +62,7 @@ final class NoticeSender: NodeFeature {
             }
             var informed = askers
             for place in askers.indices {
-                informed[place].request.preferences = found[askers[place].request.user] ?? .standard
+                informed[place].request.preferences = known[place] ?? found[askers[place].request.user] ?? .standard
             }
             sender.judge(informed[...], in: conversation)
         }

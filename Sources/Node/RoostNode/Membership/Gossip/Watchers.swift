@@ -41,6 +41,27 @@ final class Watchers: NodePart {
 
     static func of(_ node: isolated Node) -> Watchers { node.watchers }
 
+    /// Follows the users whom the session in `slot` wants to watch, while its permission is checked. Returns those for
+    /// whom the check must call `learn`. Call `endExpecting` after the check.
+    func expect(_ wanted: [UserID], by slot: UInt32) -> [UserID] {
+        watch.expect(wanted, by: slot, now: now, isOnline: isOnline)
+    }
+
+    /// Takes the details that a check has read about these users, or reads them itself if the check has failed.
+    func learn(_ details: [WatchedRead.Found]?, of users: [UserID]) {
+        guard let details else {
+            readQuiet(of: users)
+            return readLastSeen(users)
+        }
+        let found = Dictionary(details.map { ($0.user, $0) }) { first, _ in first }
+        // The quiet time of a doubted user is being read again already.
+        let current = users.filter { !watch.isDoubted($0) }
+        quietRead(current, .success(current.compactMap { found[$0]?.quiet }))
+        for user in users { watch.seen(user, lastSeen(user, on: found[user]?.devices ?? []), now: now) }
+    }
+
+    func endExpecting(by slot: UInt32) { watch.endExpecting(by: slot) }
+
     /// Sets the users whom the session in `slot` watches. Returns false if the node's limit of subscriptions is
     /// reached.
     func subscribe(_ slot: UInt32, to watched: [UserID], refusing refused: [UserID]) -> Bool {
@@ -165,11 +186,15 @@ final class Watchers: NodePart {
         }
     }
 
+    private func lastSeen(_ user: UserID, on devices: [DeviceID]) -> Int64? {
+        devices.compactMap { gossip.lastOnline(user, $0) }.max()
+    }
+
     private func lastSeenRead(_ users: [UserID], _ result: Result<[UserLastSeen], Rejection>) {
         var times: [UserID: Int64] = [:]
         if case .success(let found) = result {
             for entry in found where !entry.isHidden {
-                times[entry.user] = entry.devices.compactMap { gossip.lastOnline(entry.user, $0.device) }.max()
+                times[entry.user] = lastSeen(entry.user, on: entry.devices.map(\.device))
             }
         }
         if case .failure = result { unseen.formUnion(users) }
