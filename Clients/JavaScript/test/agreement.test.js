@@ -212,6 +212,7 @@ suite('a device and its node agree', { skip }, () => {
     await hers.send('hello')
     // The list stands for a first page, which this conversation is not on.
     let failures = 2
+    bob.overview = frame => ({ ...frame, list: { conversations: [], next_cursor: null } })
     bob.answer = (url, response) => {
       if (url.includes('/conversations?')) return Response.json({ conversations: [], next_cursor: null })
       return url.endsWith(hers.id) && failures-- > 0 ? new Response(null, { status: 503 }) : response

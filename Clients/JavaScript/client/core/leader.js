@@ -3,6 +3,7 @@ import { Connection } from '../session/connection.js'
 import { Dispatcher } from './dispatcher.js'
 import { newId } from '../base/ids.js'
 import { Lane } from '../base/lane.js'
+import { OverviewRequest } from './overview.js'
 import { mayChangeWatched, Watcher } from './presence.js'
 import { Records, removeCopies } from '../store/records.js'
 import { loadProfile, refresh } from './refresh.js'
@@ -56,6 +57,8 @@ export class Leader {
   #bookmark
   #watcher
   #retryProfile
+  /** @type {OverviewRequest | undefined} it is set while the session is at a node that offers the feature `overview` */
+  #overview = undefined
   #isRetired = false
   #wasOnline = false
   /** @type {Frame | null} for tabs that open later */
@@ -198,6 +201,17 @@ export class Leader {
     this.#watcher.focus(conversation)
   }
 
+  /**
+   * Loads a conversation with its members, through the session if that is possible.
+   * @param {string} id
+   */
+  describe(id) {
+    const { catalog, rosters } = this.#core
+    if (!this.#overview) return void catalog.fetch(id).catch(() => catalog.refetch(id))
+    rosters.expect(id)
+    this.say({ op: 'describe', conversation_id: id })
+  }
+
   // ------------------------------------------------------------------------------------------ what a node tells
 
   /** Where the cluster is to begin if it does not know this device, or no longer. */
@@ -210,7 +224,7 @@ export class Leader {
   #receive(frame) {
     const { op, time } = frame
     this.#core.notices.hear(frame)
-    if (op === 'notice') return
+    if (op === 'notice' || this.#overview?.take(frame)) return
     if (op === 'restored') return void (this.#emptied = this.#restored(frame.errors))
     // What is said about the pieces of a streamed answer is never stored, so it does not wait for the store.
     if (['append', 'resend', 'stop', 'error'].includes(op) && frame.seq && !frame.id) return this.#core.tell([frame])
@@ -233,13 +247,18 @@ export class Leader {
   /** @param {import('../../client').Status} status @param {number | null} retryAt */
   #statusChanged(status, retryAt, limited = false) {
     const { isPaused } = this.#connection
-    const { isNodeTooOld } = this.#session
+    const { isNodeTooOld, features } = this.#session
+    this.#overview?.abandon()
+    const hasOverview = status === 'online' && features.includes('overview')
+    this.#overview = hasOverview ? new OverviewRequest(frame => this.say(frame)) : undefined
     const told = (this.#status = { op: 'status', status, retryAt, limited, isPaused, isNodeTooOld })
     if (this.#isRetired) return
     this.#core.tell([status === 'signedOut' && this.#core.identity.isRevoked ? { ...told, reason: 'revoked' } : told])
     this.#dispatcher.setOnline(status === 'online')
     if (status !== 'online') return
-    refresh(this.#core, () => this.#status === told, this.#wasOnline)
+    // A subscription that is sent before the overview is checked in the same round.
+    if (hasOverview) this.#watcher.update()
+    refresh(this.#core, () => this.#status === told, this.#wasOnline, this.#overview)
     this.#wasOnline = true
   }
 

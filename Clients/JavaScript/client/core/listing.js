@@ -3,6 +3,8 @@ import { RoostError, unlessRetryable } from '../base/errors.js'
 import { sayRead } from '../state/reading.js'
 
 /**
+ * @typedef {Promise<import('./overview.js').Overview>} Overview
+ *
  * @typedef {object} Page
  * @property {import('../base/wire').ConversationRecord[]} conversations
  * @property {string | null} next_cursor
@@ -24,6 +26,8 @@ const PAGE = 50
 const MAX_PAGES = 20
 /** After a whole list, at most so many conversations are fetched that the user is already known to have left. */
 const MAX_LEFT = 100
+/** An overview has no more profiles than this. */
+const MAX_SENDERS = 100
 
 /** Loads the list of conversations: only its changes if a node can tell them, and otherwise page by page. */
 export class Listing {
@@ -36,21 +40,43 @@ export class Listing {
     this.#core = core
   }
 
+  /** The state from which a refresh asks for changes. */
+  get since() {
+    const { cursor, since } = this.#core.state
+    return cursor === undefined ? undefined : since
+  }
+
+  /** The senders of the newest last messages whose names the list shows, but does not keep up to date. */
+  get senders() {
+    const kept = this.#keptPeople()
+    const messages = [...this.#core.state.conversations.values()].flatMap(({ last_message }) => last_message ?? [])
+    const senders = messages.sort((a, b) => b.sent_at - a.sent_at).map(({ sender_id }) => sender_id)
+    return [...new Set(senders)].filter(id => id && !kept.has(id)).slice(0, MAX_SENDERS)
+  }
+
+  /** Returns those whose profiles come with the list's changes. */
+  #keptPeople() {
+    const { isLean, state: { conversations, me } } = this.#core
+    const withMembers = [...conversations.values()].filter(({ left, name }) => !left && !(name && isLean))
+    return new Set([me, ...withMembers.flatMap(({ members }) => members.map(({ user_id }) => user_id))])
+  }
+
   /**
    * Brings all that this device has stored up to date.
    * @param {string[]} stored the ids of its conversations
    * @param {() => boolean} isCurrent whether the session that it was begun for still lasts
+   * @param {Overview} [overview] which was asked for with `since` just now
    */
-  async refresh(stored, isCurrent) {
+  async refresh(stored, isCurrent, overview) {
     const { catalog, people, state } = this.#core
-    const since = state.cursor === undefined ? undefined : state.since
+    const { since } = this
+    people.forgetFresh()
     const furtherPages = this.#furtherPages
-    const { first, cursor, removed, isWhole } = await this.#loadPages(stored, since)
+    const { first, cursor, removed, isWhole } = await this.#loadPages(stored, since, overview)
       .catch(error => (since && error.status === 400 ? this.#loadPages(stored) : Promise.reject(error)))
     for (const id of removed) await this.#loadUnlisted(id).catch(unlessRetryable)
     const listed = [...state.conversations.values()].filter(({ left }) => !left)
-    const named = listed.filter(({ name }) => !name || !this.#core.isLean)
-    people.doubtAllBut(new Set([state.me, ...named.flatMap(({ members }) => members.map(({ user_id }) => user_id))]))
+    people.doubtAllBut(this.#keptPeople())
     for (const { id, last_message, own_read, read_seq = 0, thread_unread } of listed) {
       // The user's own message moves the main line's mark, but reads no reply.
       const mayLackReplies = thread_unread && !state.hasThreads
@@ -97,15 +123,15 @@ export class Listing {
 
   /**
    * Loads all changes, or as much of the whole list as this device knows.
-   * @param {string[]} stored @param {string} [since] @returns {Promise<Listed>}
+   * @param {string[]} stored @param {string} [since] @param {Overview} [overview] @returns {Promise<Listed>}
    */
-  async #loadPages(stored, since) {
+  async #loadPages(stored, since, overview) {
     const { conversations, cursor: known } = this.#core.state
     const hasLeft = (/** @type {string} */ id) => conversations.get(id)?.left ?? false
     const unseen = new Set(stored)
     const furtherPages = this.#furtherPages
     const isFurther = () => known === undefined && this.#furtherPages === furtherPages
-    const first = await this.#loadPage(null, isFurther, since)
+    const first = await this.#loadPage(null, isFurther, since, overview)
     const isWhole = !hasOnlyChanges(first, since)
     const gone = new Set()
     let page = first
@@ -122,10 +148,10 @@ export class Listing {
 
   /**
    * @param {string | null} cursor @param {() => boolean} isFurther than the list has been loaded so far
-   * @param {string} [since]
+   * @param {string} [since] @param {Overview} [overview]
    */
-  async #loadPage(cursor, isFurther, since) {
-    const page = await this.#page(cursor, since)
+  async #loadPage(cursor, isFurther, since, overview) {
+    const page = await this.#page(cursor, since, overview)
     const listed = isFurther() && !page.incomplete ? [{ op: 'listed', cursor: page.next_cursor }] : []
     this.#core.catalog.learn(page.conversations, listed)
     // What came is shown, but the page has to be asked for again.
@@ -135,10 +161,12 @@ export class Listing {
 
   /**
    * The first page of the whole list has all pinned conversations too, because they are shown first.
-   * @param {string | null} cursor @param {string} [since] @returns {Promise<Page>}
+   * @param {string | null} cursor @param {string} [since] @param {Overview} [overview] @returns {Promise<Page>}
    */
-  async #page(cursor, since) {
-    const page = await this.#get({ cursor, since })
+  async #page(cursor, since, overview) {
+    const brought = overview && await overview
+    if (brought?.people) this.#learnPeople(brought.people)
+    const page = brought?.list ? this.#withProfiles(brought.list) : await this.#get({ cursor, since })
     let next = cursor || hasOnlyChanges(page, since) ? null : page.next_cursor
     for (let pages = 0; next && pages < MAX_PAGES; pages++) {
       /** @type {Page} */
@@ -150,18 +178,28 @@ export class Listing {
     return page
   }
 
+  /** @param {Record<string, string | null | undefined>} query @returns {Promise<Page>} */
+  async #get(query) {
+    const { http, isLean } = this.#core
+    const page = await http.get('/conversations', { limit: PAGE, ...query, ...(isLean && { lean: 'true' }) })
+    return this.#withProfiles(page)
+  }
+
+  /** @param {import('./people.js').Told[]} users */
+  #learnPeople(users) {
+    const { people, tabs } = this.#core
+    for (const user of users) people.keep(people.learn(user).id)
+    tabs.publish(users.map(user => ({ op: 'user', user, isAnswer: true })))
+  }
+
   /**
    * A lean page has its people apart. They are put back into the rows, so that all copies have one form.
-   * @param {Record<string, string | null | undefined>} query @returns {Promise<Page>}
+   * @param {Page} page
    */
-  async #get(query) {
-    const { http, isLean, people, tabs } = this.#core
-    /** @type {Page} */
-    const page = await http.get('/conversations', { limit: PAGE, ...query, ...(isLean && { lean: 'true' }) })
+  #withProfiles(page) {
     if (!page.people) return page
     const profiles = new Map(page.people.map(user => [user.user_id, user]))
-    for (const user of page.people) people.keep(people.learn(user).id)
-    tabs.publish(page.people.map(user => ({ op: 'user', user, isAnswer: true })))
+    this.#learnPeople(page.people)
     for (const member of page.conversations.flatMap(({ members }) => members)) {
       Object.assign(member, profiles.get(member.user_id))
     }

@@ -17,6 +17,10 @@ export class People {
   #revisions = new Map()
   /** @type {Set<string>} those who are looked up again when they are next shown */
   #doubted = new Set()
+  /** @type {Set<string>} those of whom a node has sent a copy since `forgetFresh` */
+  #fresh = new Set()
+  /** @type {Set<string>} those whose copies a node is about to send, so that a doubt about them needs no lookup */
+  #expected = new Set()
   /** @type {Set<string>} those whose lookup has failed */
   #failed = new Set()
   /** It rises whenever somebody may have to be shown differently, or looked up again. */
@@ -40,7 +44,7 @@ export class People {
    */
   get(id) {
     const known = this.#users.get(id)
-    if (this.#doubted.delete(id)) this.refresh(id)
+    if (!this.#expected.has(id) && this.#doubted.delete(id)) this.refresh(id)
     if (known) return known
     const nobody = userOf({ user_id: id })
     this.#users.set(id, nobody)
@@ -78,6 +82,8 @@ export class People {
     const { user_id: id, revision = this.#revisions.get(id) ?? 0 } = told
     if (!told.username || revision < (this.#revisions.get(id) ?? 0)) return this.get(id)
     this.#revisions.set(id, revision)
+    this.#fresh.add(id)
+    this.#doubted.delete(id)
     const [known, user] = [this.#users.get(told.user_id), userOf(told)]
     if (known && isSame(known, user)) return known
     this.#missing.delete(user.id)
@@ -122,12 +128,28 @@ export class People {
   forget() {
     this.version++
     for (const each of [this.#users, this.#missing, this.#revisions, this.#doubted, this.#failed]) each.clear()
+    this.forgetFresh()
+    this.#expected.clear()
+  }
+
+  /** Makes the copies that have come so far count as old for `doubtAllBut`. */
+  forgetFresh() {
+    this.#fresh.clear()
+  }
+
+  /** @param {string[]} ids of all whose copies are on their way. Others are looked up again if they are in doubt. */
+  expect(ids) {
+    const former = this.#expected
+    this.#expected = new Set(ids)
+    if (![...former].some(id => this.#doubted.has(id) && !this.#expected.has(id))) return
+    this.version++
+    this.changed()
   }
 
   /** @param {Set<string>} current those whose names the list keeps up to date */
   doubtAllBut(current) {
     this.version++
-    this.#doubted = new Set([...this.#users.keys()].filter(id => !current.has(id)))
+    this.#doubted = new Set([...this.#users.keys()].filter(id => !current.has(id) && !this.#fresh.has(id)))
     this.changed()
   }
 

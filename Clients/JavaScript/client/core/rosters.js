@@ -3,8 +3,8 @@ const LARGE = 1_024
 const PAGE = 1_000
 
 /**
- * Keeps the members of open chats up to date where nodes do not send them: in a lean session, in a large conversation,
- * and beyond the first hundred.
+ * Keeps the members of open chats up to date where nodes do not send them: in a lean session's named groups, in a large
+ * conversation, and beyond the first hundred.
  */
 export class Rosters {
   #core
@@ -19,6 +19,8 @@ export class Rosters {
   #loading = new Map()
   /** @type {Set<string>} the open chats that the user has left, whose members are loaded if they return */
   #left = new Set()
+  /** @type {Map<string, string[]>} the known members of each conversation that the session was asked to describe */
+  #described = new Map()
   #isConnecting = false
 
   /** @param {import('./core.js').Core} core */
@@ -30,7 +32,20 @@ export class Rosters {
   opened(id) {
     // The welcome loads the members of all open chats.
     if (this.#isConnecting) return
-    if (this.#isUntold(id)) this.#core.catalog.fetch(id).catch(() => this.#core.catalog.refetch(id))
+    if (this.#isUntold(id)) this.#core.tabs.ask('describe', id)
+  }
+
+  /** @param {string} id of a conversation whose members the session will send */
+  expect(id) {
+    const { people, state } = this.#core
+    this.#described.set(id, state.conversations.get(id)?.members.map(({ user_id }) => user_id) ?? [])
+    people.expect([...this.#described.values()].flat())
+  }
+
+  /** @param {string[]} ids of conversations whose members have come, or will not come any more */
+  #endExpecting(ids) {
+    if (ids.filter(id => this.#described.delete(id)).length === 0) return
+    this.#core.people.expect([...this.#described.values()].flat())
   }
 
   /** @param {import('../base/wire').Frame} frame which the state has taken */
@@ -39,7 +54,13 @@ export class Rosters {
     const [known, all] = [conversations.get(id), this.everybody.get(id)]
     if (op === 'status' || op === 'welcome') this.#isConnecting = status === 'connecting'
     if (op === 'cleared') this.everybody.clear()
-    if (op === 'welcome') for (const open of timelines.keys()) this.#refresh(open)
+    if (op === 'status' && status !== 'online') this.#endExpecting([...this.#described.keys()])
+    const hasOthers = conversation?.members?.length > 1 || conversation?.member_count === 1
+    if (op === 'conversation' && (known?.left || hasOthers)) this.#endExpecting([id])
+    for (const open of op === 'welcome' ? timelines.keys() : []) {
+      this.opened(open)
+      this.#loadSoon(open)
+    }
     if ((op === 'reload' || kind === 'members') && timelines.has(id)) this.#refresh(id)
     if (known?.left && timelines.has(id)) this.#left.add(id)
     else if (known && this.#left.delete(id) && timelines.has(id)) this.#refresh(id)
@@ -68,8 +89,8 @@ export class Rosters {
 
   /** @param {string} id */
   #isUntold(id) {
-    const { left, member_count = 0 } = this.#core.state.conversations.get(id) ?? {}
-    return !left && (this.#core.isLean || member_count > LARGE)
+    const { left, name, member_count = 0 } = this.#core.state.conversations.get(id) ?? {}
+    return !left && ((this.#core.isLean && Boolean(name)) || member_count > LARGE)
   }
 
   /** @param {string} id */

@@ -109,7 +109,7 @@ export class Connection {
     core.tell([{ op: 'me', user }])
     if (core.isWanted) core.account.program?.claim(user.user_id)
     const device_id = await core.account.deviceId()
-    const features = `changes,signals,streams,polls,calls,buttons,state${core.isLean ? ',lean' : ''}` +
+    const features = `changes,signals,streams,polls,calls,buttons,state,overview${core.isLean ? ',lean' : ''}` +
       (core.notices.isWanted ? ',notices' : '')
     const query = queryOf({ device_id, features, start: this.owner.start(), backlog: core.backlog })
     return `/api/ws/${user.user_id}${query}`

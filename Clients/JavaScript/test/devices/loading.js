@@ -50,10 +50,11 @@ export function testLoading({ device, group }) {
     const { bob, id } = await group()
     await eventually(() => bob.roost.conversations().get(id))
     const urls = []
+    const list = { conversations: [], next_cursor: null, incomplete: true }
     const answer = (url, response) => url.includes('/conversations?') && urls.push(url) === 1
-      ? Response.json({ conversations: [], next_cursor: null, incomplete: true })
+      ? Response.json(list)
       : response
-    await bob.restart({ answer })
+    await bob.restart({ answer, overview: frame => ({ ...frame, list }) })
     await eventually(() => urls.length === 2)
     assert.doesNotMatch(urls[0], /partial=false/)
     assert.equal(bob.roost.conversations().get(id).role, 'member')

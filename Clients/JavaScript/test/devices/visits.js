@@ -8,7 +8,7 @@ const stateOf = async ({ store }) => (await store.read('account', 'list', 'list'
 
 /** Devices that return ask only for what has changed. */
 export function testVisits({ device }) {
-  test('return with one call for the list, and see what has happened meanwhile', async () => {
+  test('return without a call for the list, and see what has happened meanwhile', async () => {
     const [ann, first] = [await device('ann'), await device('bob')]
     const create = name => ann.roost.createGroup({ name, people: [first.id] })
     const [tea, old, gone] = [await create('Tea'), await create('Old'), await create('Gone')]
@@ -26,18 +26,17 @@ export function testVisits({ device }) {
       const beforeAnswer = url => void calls.add(url.replace(/.*?\/api/, '').replace(since, 'STATE'))
       await bob.restart({ beforeAnswer })
       await look(bob.roost.conversations())
-      await eventually(async () => calls.has('/me') && calls.has('/blocks') && await stateOf(bob) !== since)
+      await eventually(async () => await stateOf(bob) !== since)
       return [...calls].sort()
     }
-    const changes = '/conversations?limit=50&since=STATE'
 
     const usual = await visit(() => tea.send('two'), async () => shows(await bob.roost.open(tea.id), 'one', 'two'))
-    assert.deepEqual(usual, ['/blocks', changes, '/me'])
+    assert.deepEqual(usual, [])
 
     const changeAll = () => Promise.all([old.rename('Новое'), gone.removePerson(bob.id), ann.roost.updateProfile({ name: 'Änne' })])
     const calls = await visit(changeAll, list => until(list, () => list.get(old.id).title === 'Новое' &&
       list.get(gone.id).role === null && list.get(tea.id).lastMessage.sender.name === 'Änne'))
-    assert.deepEqual(calls.filter(url => url.startsWith('/conversations?')), [changes])
+    assert.deepEqual(calls.filter(url => url.startsWith('/conversations?')), [])
 
     await bob.restart({ isOffline: true })
     bob.roost.conversations().markRead(tea.id)

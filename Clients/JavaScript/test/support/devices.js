@@ -17,6 +17,25 @@ export async function eventually(condition, { within = 30_000 } = {}) {
   }
 }
 
+/** Returns an environment's `webSocket` whose `overview` frames pass through `alter`. */
+export const alteringOverviews = alter => async () => {
+  const Socket = await environment().webSocket()
+  return function (url, protocols) {
+    const socket = new Socket(url, protocols)
+    return new Proxy(socket, {
+      get: (_, key) => (typeof socket[key] === 'function' ? socket[key].bind(socket) : socket[key]),
+      set(_, key, value) {
+        const altered = ({ data }) => {
+          const frame = JSON.parse(data)
+          value({ data: frame.op === 'overview' ? JSON.stringify(alter(frame)) : data })
+        }
+        socket[key] = key === 'onmessage' && value ? altered : value
+        return true
+      },
+    })
+  }
+}
+
 /** A device of a real cluster's user. It keeps its store over restarts, and has a clock and a network of its own. */
 export class Device {
   store = memoryStore()
@@ -29,6 +48,8 @@ export class Device {
   beforeAnswer = _url => {}
   /** May replace an answer. */
   answer = (_url, response) => response
+  /** May replace a session's overview. */
+  overview = frame => frame
 
   /** @param {string[]} nodes @param {string | Device} who a name for a new account, or another device of the user */
   static async of(nodes, who, fields = {}) {
@@ -91,7 +112,7 @@ export class Device {
     const world = { ...environment(), date, drift: () => date() - performance.now() }
     const held = async (url, options) =>
       this.answer(url, await fetch(url, options).finally(() => this.beforeAnswer(url)))
-    if (!this.isOffline) return { ...world, fetch: held }
+    if (!this.isOffline) return { ...world, fetch: held, webSocket: alteringOverviews(frame => this.overview(frame)) }
     const fail = () => { throw new TypeError('no network') }
     return { ...world, fetch: async () => fail(), webSocket: async () => class { constructor() { fail() } } }
   }
