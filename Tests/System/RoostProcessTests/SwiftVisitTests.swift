@@ -111,7 +111,7 @@ extension ProcessSuite {
         try await visit()
         try await eventually("the message is shown") { his.messages.map(\.text) == ["one", "two"] }
         let calls: Set<String> = recorder.take().filter { !$0.hasPrefix("/api/ws/") }
-        #expect(calls == ["/api/conversations?limit=50&since=\(state)", "/api/blocks"])
+        #expect(calls.isEmpty && bob.account.list?.state != state)
         #expect(bob.conversations.count == 3 && !bob.hasMoreConversations)
 
         try await restart()

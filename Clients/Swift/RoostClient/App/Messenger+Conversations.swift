@@ -72,9 +72,13 @@ extension Messenger {
         link.blocksAsked += 1
         let number = link.blocksAsked
         let users: [PersonRecord] = try await get("blocks")
+        keepBlocked(Set(users.map(\.id)), ofRequest: number)
+    }
+
+    func keepBlocked(_ users: Set<UserID>, ofRequest number: Int) {
         guard number > link.blocksAnswered else { return }
         link.blocksAnswered = number
-        change { $0.receive(blocked: Set(users.map(\.id))) }
+        change { $0.receive(blocked: users) }
     }
 
     /// Makes an HTTP request with the user's token. The response is dropped if the user or the cluster has changed
@@ -216,7 +220,7 @@ extension Messenger {
 
     /// Subscribes to the presence of `usersToWatch`. This loops because the users may change while the session takes
     /// the list, and no second job starts while this one runs.
-    private func watch() async {
+    func watch() async {
         while !Task.isCancelled, case let users = usersToWatch, users != link.watched {
             link.watched = users
             await link.session?.watch(users)

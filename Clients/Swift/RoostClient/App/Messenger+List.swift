@@ -22,6 +22,13 @@ extension Messenger {
         func hasOnlyChanges(since: String?) -> Bool { since != nil && reset != true }
     }
 
+    /// The parts of a node's `overview` frame. A part that is missing is loaded over HTTP.
+    private struct Overview: Decodable {
+        var blocked: [UserID]?
+        var list: Page?
+        var people: [PersonRecord]?
+    }
+
     /// What the pages of one refresh of the list have said.
     private struct Listed {
         var state: String?
@@ -43,40 +50,75 @@ extension Messenger {
     /// Refreshes the list and what belongs to it, and retries until that succeeds. This runs after each new connection.
     func refresh() async throws {
         await link.session?.focus(on: chats.keys.min())
+        var isFirst = true
         while status == .online {
             do {
-                return try await refreshOnce()
+                return try await refreshOnce(isFirst: exchange(&isFirst, with: false))
             } catch {
                 try await Task.sleep(for: .milliseconds(.random(in: 1_000...5_000)))
             }
         }
     }
 
-    private func refreshOnce() async throws(RoostError) {
+    /// Asks the session for its overview, and takes in all but the list.
+    private func loadOverview() async throws -> Overview? {
+        // A subscription that is sent before the overview is checked in the same round.
+        await watch()
+        link.blocksAsked += 1
+        let number = link.blocksAsked
+        let restoresBefore = restores
+        let kept = keptPeople
+        let lastMessages = state.conversations.values.compactMap(\.lastMessage).sorted { $0.sentAt > $1.sentAt }
+        var seen: Set<UserID> = []
+        let senders = lastMessages.map(\.sender).filter { !kept.contains($0) && seen.insert($0).inserted }
+        let asked = Array(senders.prefix(ClientOverview.maxPeople))
+        let frame = await link.session?.overview(since: account.list?.state, people: asked)
+        guard !Task.isCancelled, restores == restoresBefore else { throw RoostError(.closed, "the session has ended") }
+        guard let overview = frame.flatMap({ try? APICoding.value(Overview.self, of: $0) }) else { return nil }
+        if let blocked = overview.blocked { keepBlocked(Set(blocked), ofRequest: number) }
+        change { for person in overview.people ?? [] { $0.learn(person) } }
+        return overview
+    }
+
+    /// The people whose profiles come with the list's changes.
+    private var keptPeople: Set<UserID> {
+        let withMembers = state.conversations.values.filter { !$0.hasLeft && (!isLean || $0.name == nil) }
+        return Set(withMembers.flatMap { $0.members ?? [] }.map(\.id))
+    }
+
+    private func refreshOnce(isFirst: Bool) async throws {
+        let marks = await repeatThreadMarks()
+        link.levelsAsked += 1
+        let levelsAsked = link.levelsAsked
+        let overview: Overview? = isFirst ? try await loadOverview() : nil
+        // When this device loses its connection, others have probably lost theirs too. A random delay spreads their
+        // requests.
+        if isFirst, overview == nil, link.hasListed { try await Task.sleep(for: .milliseconds(.random(in: 0...2_000))) }
         // The token is renewed once a day, so that a user who returns now and then stays signed in.
         if let issued = account.tokenAt, time > issued + 86_400 { _ = try? await nextToken() }
-        let marks = await repeatThreadMarks()
         askAboutThreads(in: Set(chats.keys))
         change { $0.effects.memberNews.formUnion($0.timelines.keys) }
-        let levelsAsked = link.levelsAsked
-        try await refreshList()
+        if let level = overview?.list?.notify { keepNotifyLevel(level, ofRequest: levelsAsked) }
+        try await refreshList(from: overview?.list)
         change { $0.forget(marks) }
         link.hasListed = true
-        try await loadBlocked()
+        if overview?.blocked == nil { try await loadBlocked() }
         // The list lacks the account's notification level while the user's partition on the server has no leader.
-        if link.levelsAnswered <= levelsAsked { try await loadNotifyLevel() }
-        let members: [PersonRecord] = state.conversations.values.filter { !$0.hasLeft && (!isLean || $0.name == nil) }
-            .flatMap { $0.members ?? [] }
-        link.doubtedPeople = Set(state.people.keys).subtracting(members.map(\.id))
+        if link.levelsAnswered < levelsAsked { try await loadNotifyLevel() }
+        let fresh: [PersonRecord] = (overview?.people ?? []) + (overview?.list?.people ?? [])
+        link.doubtedPeople = Set(state.people.keys).subtracting(keptPeople).subtracting(fresh.map(\.id))
         change { $0.effects.changed.formUnion($0.conversations.keys) }
     }
 
     /// Brings the stored list up to date. The list's new `state`, from which the next refresh asks for changes, is
     /// stored last, so that nothing is lost if the session ends early.
-    func refreshList() async throws(RoostError) {
+    func refreshList() async throws(RoostError) { try await refreshList(from: nil) }
+
+    /// - Parameter first: the first page, if an overview has brought it.
+    private func refreshList(from first: Page?) async throws(RoostError) {
         let since = account.list?.state
         var listed: Listed
-        do { listed = try await loadPages(since: since) } catch {
+        do { listed = try await loadPages(since: since, from: first) } catch {
             guard since != nil, error.status == 400 else { throw error }
             listed = try await loadPages(since: nil)
         }
@@ -94,11 +136,11 @@ extension Messenger {
 
     /// Loads all changes since `since`, or else as much of the whole list as covers the conversations that this device
     /// knows.
-    private func loadPages(since: String?) async throws(RoostError) -> Listed {
+    private func loadPages(since: String?, from first: Page? = nil) async throws(RoostError) -> Listed {
         let isFirst = account.list == nil && link.cursor == nil
         var listed = Listed()
         var unseen = Set(state.conversations.keys)
-        var page = try await loadPage(nil, since: since, isFurther: isFirst)
+        var page = try await loadPage(nil, since: since, isFurther: isFirst, given: first)
         let isWhole = !page.hasOnlyChanges(since: since)
         func hasLeft(_ id: ConversationID) -> Bool { state.conversations[id]?.hasLeft == true }
         listed.state = page.state
@@ -116,11 +158,13 @@ extension Messenger {
         return listed
     }
 
-    private func loadPage(_ cursor: String?, since: String? = nil, isFurther: Bool) async throws(RoostError) -> Page {
+    private func loadPage(_ cursor: String?, since: String? = nil, isFurther: Bool, given: Page? = nil)
+        async throws(RoostError) -> Page
+    {
         link.levelsAsked += 1
         let number = link.levelsAsked
-        let page: Page = try await page(after: cursor, since: since)
-        if let level = page.notify { keepNotifyLevel(level, ofRequest: number) }
+        let page: Page = try await page(after: cursor, since: since, given: given)
+        if given == nil, let level = page.notify { keepNotifyLevel(level, ofRequest: number) }
         change {
             for person in page.people ?? [] { $0.learn(person) }
             for told in page.conversations { $0.receive(told) }
@@ -132,9 +176,12 @@ extension Messenger {
 
     /// Fetches one page. All pinned conversations are added to the first page of the whole list, because apps show them
     /// first.
-    private func page(after cursor: String?, since: String?) async throws(RoostError) -> Page {
+    private func page(after cursor: String?, since: String?, given: Page?) async throws(RoostError) -> Page {
         let form: [(String, String?)] = [("limit", "50"), ("lean", isLean ? "true" : nil)]
-        var page: Page = try await get("conversations", form + [("cursor", cursor), ("since", since)])
+        var page: Page =
+            if let given { given } else {
+                try await get("conversations", form + [("cursor", cursor), ("since", since)])
+            }
         var next: String? = cursor == nil && !page.hasOnlyChanges(since: since) ? page.cursor : nil
         for _ in 0..<Self.maxPages where next != nil {
             let more: Page = try await get("conversations", form + [("cursor", next), ("pinned", "true")])

@@ -306,10 +306,7 @@ extension Messenger {
             become(.online)
             link.watched = []
             link.lookedUp = []
-            // When this device loses its connection, others have probably lost theirs too. A random delay spreads their
-            // requests.
-            let delay: Duration? = link.hasListed ? .milliseconds(.random(in: 0...2_000)) : nil
-            start(.refresh, after: delay, replacing: true) { try await $0.refresh() }
+            start(.refresh, replacing: true) { try await $0.refresh() }
         // Nodes also send the user's own profile when the user blocks or unblocks somebody, or changes the notification
         // level.
         case .signal(.user(let frame)) where frame.user == state.me:

@@ -20,8 +20,8 @@ extension RoostSession {
     func open(_ server: ServerAddress) -> SessionConnection? {
         guard let token else { return nil }
         // The feature `state` makes nodes send a new copy of whatever changes. Only a consumer that stores messages and
-        // conversations, and so reads the `journal`, has a use for those copies.
-        let features = "changes,signals,streams,polls,buttons" + (journal == nil ? "" : ",state")
+        // conversations, and so reads the `journal`, has a use for those copies, and asks for an overview.
+        let features = "changes,signals,streams,polls,buttons" + (journal == nil ? "" : ",state,overview")
         let seen: String = machine.newestSeen.map { "&seen=\($0.query)" } ?? ""
         let query =
             "device_id=\(device)&start=\(machine.start.query)\(seen)&features=\(features)"
@@ -75,6 +75,7 @@ extension RoostSession {
             frameObserver?(frame)
             let restores = machine.restores
             let events = ConnectionMachine.Event.all(in: frame)
+            if connection.takeOverview(frame, as: events.last) { continue }
             if case .received(.welcome(let welcome))? = events.last { learn(welcome.nodes, own: welcome.nodeURL) }
             for event in events { machine.receive(event, now: time, into: &actions) }
             // After the `welcome` of a node that is too old, none of its frames may reach the store.

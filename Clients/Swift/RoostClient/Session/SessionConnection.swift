@@ -1,9 +1,12 @@
 internal import NIOCore
+internal import RoostModel
 
 /// One connection of a session, confined to its event loop. Once it is replaced, its events are ignored.
 final class SessionConnection: WebSocketDelegate, @unchecked Sendable {
     private weak var session: RoostSession?
     var channel: (any Channel)?
+    var offersOverview: Bool = false
+    var awaitedOverview: (id: MessageID, sink: AsyncStream<ByteBuffer>.Continuation)?
     /// What came before the session learnt of the upgrade: at most what the socket brought with it.
     private var early: [ByteBuffer] = []
     private var earlyClose: (code: UInt16?, reason: String)?
