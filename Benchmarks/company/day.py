@@ -3,21 +3,19 @@
 import asyncio
 import random
 import time
-from collections.abc import Awaitable, Callable, Collection
+from collections.abc import Awaitable, Collection
 
 from figures import Report
 from office import Office, Session
-from phone import LIST, Phone
 from records import Company, Record, id_of, text
 
-ACKS_STORED_SECONDS = 6
-"""Nodes put off storing acknowledgements. A shorter wait would charge that work to the next measurement."""
+LIST = "/api/conversations?lean=true"
 
 
 class Day:
     """Each of `STEPS` is a method, which reports its figures."""
 
-    STEPS = ("pushes", "lists", "visits", "members", "reading", "threads", "absence")
+    STEPS = ("pushes", "lists", "members", "reading", "threads", "absence")
 
     def __init__(self, company: Company, office: Office, sessions: list[Session], report: Report) -> None:
         self.company = company
@@ -72,32 +70,6 @@ class Day:
         await self.cost(office.call("PUT", "/api/me", colleague, {"status": {"text": "At lunch"}}))
         await office.call("GET", f"{LIST}&since={state}", busiest)
         self.report("kB for the list's changes after a colleague's status", office.response_bytes / 1e3)
-
-    async def visits(self) -> None:
-        """Everybody who is away visits in turn, once for each figure."""
-        office = self.office
-        phones = [Phone(office, user) for user in self.company.away]
-
-        async def in_turn(visit: Callable[[Phone], Awaitable[None]]) -> None:
-            for phone in phones:
-                await visit(phone)
-
-        async def measure(what: str, visit: Callable[[Phone], Awaitable[None]], lasting: float = 2) -> None:
-            self.report(f"ms for {what}", await self.cost(in_turn(visit), lasting) / len(phones))
-
-        # The first visit is not measured. It signs in, and receives what earlier steps have sent.
-        await in_turn(Phone.visit)
-        await office.settle(ACKS_STORED_SECONDS)
-        await measure("a visit with the whole list", Phone.visit)
-        for group in "away", "everybody", "away":
-            await self.writer.send(id_of(group), "Lunch is at noon")
-        await office.settle(ACKS_STORED_SECONDS)
-        await measure("a visit with three new messages", lambda phone: phone.revisit(3), ACKS_STORED_SECONDS)
-        self.report("visits asked for changes and got the whole list", sum(phone.resets for phone in phones))
-        self.report(
-            "kB of cache for a person, at all nodes",
-            office.total("roost_cache_bytes") / len(self.company.people) / 1e3,
-        )
 
     async def members(self) -> None:
         path = f"/api/conversations/{id_of('online')}/members"

@@ -60,7 +60,7 @@ class Session:
             if frame["op"] == "accepted":
                 self.last_seq = frame["seq"]
             if "n" in frame:
-                # A visit may close the socket while frames are still unread.
+                # A step may close the socket while frames are still unread.
                 with suppress(ConnectionResetError):
                     await self.socket.send_json({"op": "ack", "n": frame["n"]})
 
@@ -131,10 +131,6 @@ class Office:
     def worst_lag(self) -> float:
         """In milliseconds, at the first node. It includes the time for which other processes had the cores."""
         return 1e3 * max(samples("roost_core_loop_lag_worst", 0))
-
-    def total(self, metric: str) -> float:
-        """The sum of a metric over all nodes."""
-        return sum(samples(metric, *range(len(self._pids))))
 
     def megabytes(self) -> float:
         return max(memory_bytes(pid, "VmRSS") for pid in self._pids) / 1e6

@@ -18,11 +18,6 @@ struct BenchCommand: AsyncParsableCommand {
             loads twice, and prints a table. Ratios are relative to the first program. Of the other options, only \
             --duration applies (default: 8).
 
-            --phones creates users with conversations, who come for short visits: --rate of them a second (default: \
-            100, for 30 s). In a visit, a phone opens a session, lists its conversations and reads a page of messages. \
-            It needs the admin port for a temporary API key. With --compare it measures visits on 3 nodes and on 9 \
-            (default: 40 a second, for 5 s).
-
             --reading with many --pairs is the load that people make: receivers mark each message as read.
             --reacting shows what a message costs when everybody in its group reads it and reacts to it.
 
@@ -34,7 +29,6 @@ struct BenchCommand: AsyncParsableCommand {
     @Option(help: "Nodes as http://host:port, separated by commas (default: the nodes in the cluster file).")
     var servers: String?
     @OptionGroup var access: AdminAccess
-    @OptionGroup var phone: PhoneOptions
     @Option(help: "Pairs of a sender and a receiver.")
     var pairs: Int?
     @Option(help: "Groups with one sender each. All groups share their receivers.")
@@ -75,7 +69,6 @@ struct BenchCommand: AsyncParsableCommand {
     func run() async throws {
         let programs = try programs()
         Console.warnIfBuildIsSlow()
-        if phone.isGiven { return try await runPhones(comparing: programs) }
         if let programs { return try await runComparison(programs) }
         if let storm { return try await runStorm(storm) }
         let report = try await measure()
@@ -99,7 +92,7 @@ struct BenchCommand: AsyncParsableCommand {
     }
 
     /// The servers, and their ids if they come from the cluster's file.
-    func cluster() throws -> (addresses: [ServerAddress], names: [String]) {
+    private func cluster() throws -> (addresses: [ServerAddress], names: [String]) {
         let file = servers == nil ? try access.config.load(for: .caller) : nil
         let urls = try servers.map { try ServerAddress.urls(in: [$0], of: "--servers") } ?? file?.clientURLs ?? []
         let addresses = urls.compactMap { ServerAddress($0) }
@@ -162,7 +155,7 @@ struct BenchCommand: AsyncParsableCommand {
         try checkPace()
     }
 
-    func checkPace() throws {
+    private func checkPace() throws {
         try require(rate.map { $0 > 0 && $0.isFinite } ?? true, "--rate must be above 0")
         try require(duration.map { $0 > 0 && $0 <= 86_400 } ?? true, "--duration must be above 0, at most a day")
         try require(warmup.map { $0 >= 0 && $0 <= 3_600 } ?? true, "--warmup must be 0 to 3600")
@@ -184,7 +177,7 @@ struct BenchCommand: AsyncParsableCommand {
         return BenchLoad(settings: settings)
     }
 
-    func processes(_ addresses: [ServerAddress], _ names: [String]) -> [ProcessMeters.Server] {
+    private func processes(_ addresses: [ServerAddress], _ names: [String]) -> [ProcessMeters.Server] {
         addresses.enumerated().compactMap { index, address in
             guard ConfigFile.isLoopback(address.host), let pid = ProcessStats.listener(port: address.port) else {
                 return nil
