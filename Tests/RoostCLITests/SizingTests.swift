@@ -6,9 +6,11 @@ import Testing
 
 @Suite struct SizingTests {
     private func plan(_ change: (inout Sizing.Load) -> Void, _ costs: [UnitCost: Double] = [:]) -> Sizing? {
-        var load = Sizing.Load(messagesADay: 86_400, sessions: 100, contentBytes: 100, days: 1, peak: 1)
+        var load = Sizing.Load(users: 1_000, messagesADay: 86_400, sessions: 100, contentBytes: 100, days: 1, peak: 1)
         change(&load)
-        return Sizing.smallest(for: load) { costs[$0] ?? 0 }
+        return Sizing.smallest(for: load) {
+            costs[$0] ?? ([.messageLoopPercent, .visitLoopPercent].contains($0) ? 100 : 0)
+        }
     }
 
     @Test func threeNodesEachHoldEverything() throws {
@@ -26,6 +28,34 @@ import Testing
         #expect(plan({ $0.users = 1.5e9 }, [.accountKilobytes: 2])?.nodes == 5)
         #expect(plan({ $0.sessions = 127 * 50_000 })?.nodes == 128)
         #expect(plan({ $0.sessions = 1e9 }) == nil)
+    }
+
+    @Test func workOutsideTheEventLoopHasTheSecondCore() {
+        func nodes(onLoop percent: Double) -> Int? {
+            plan({ $0.peak = 4_000 }, [.messageMicroseconds: 1_000, .messageLoopPercent: percent])?.nodes
+        }
+        #expect([100, 75, 50, 10].map(nodes) == [9, 7, 5, 5])
+    }
+
+    @Test func aProxyTakesTheHandshakesAndFurtherNodesAddToAVisit() {
+        let costs: [UnitCost: Double] = [
+            .returningVisitMicroseconds: 4_000, .handshakeMicroseconds: 1_000, .furtherNodeMicroseconds: 500,
+        ]
+        func microseconds(nodes: Int, hasTLS: Bool) -> Int {
+            let load = Sizing.Load(messagesADay: 0, visitsADay: 86_400, sessions: 0, peak: 1, hasTLS: hasTLS)
+            return Int((Sizing(load, nodes: nodes) { costs[$0] ?? 0 }.busyCores * Double(nodes - 1) * 1e6).rounded())
+        }
+        #expect(microseconds(nodes: 3, hasTLS: true) == 4_000 && microseconds(nodes: 3, hasTLS: false) == 3_000)
+        #expect(microseconds(nodes: 5, hasTLS: true) == 5_000)
+        #expect(microseconds(nodes: 128, hasTLS: true) < 4_000 + 47 * 500)
+    }
+
+    @Test func aSmallTeamGetsOneSmallMachineUnlessItsLoadNeedsMore() throws {
+        let report = try PlanCommand.parse(["--users=20"]).report()
+        #expect(report.hasPrefix("1 machine with 1 core, 1 GB of memory and 10 GB of SSD\n"))
+        #expect(try PlanCommand.parse(["--users=501"]).report().hasPrefix("3 machines"))
+        let busy = try PlanCommand.parse(["--users=20", "--messages-a-day=6000000", "--days=30"]).report()
+        #expect(busy.contains(" machines, each with"))
     }
 
     @Test func theLimitIsNamed() {
@@ -63,6 +93,12 @@ import Testing
         #expect(idle.busyCores == idle.idleCores && idle.limit == .idle)
     }
 
+    @Test func heartbeatsAreChargedForTheLinksBeyondThoseOfThreeNodes() {
+        let load = Sizing.Load(messagesADay: 1, sessions: 0)
+        let cores = [3, 9].map { Sizing(load, nodes: $0) { $0 == .busyLinkMicroseconds ? 125_000 : 0 }.loopCores }
+        #expect(cores == [0, 0.75])
+    }
+
     @Test func threeIdleNodesCostWhatWasMeasured() {
         let idle = Sizing(Sizing.Load(messagesADay: 0, sessions: 0), nodes: 3)
         #expect((3 * idle.idleCores * 1e3).rounded() == 28)
@@ -82,7 +118,7 @@ import Testing
     @Test func theLargeExampleIsWhatThePlanSays() throws {
         let path = URL(fileURLWithPath: #filePath).appending(path: "../../../docs/operating/sizing.md").standardized
         let page = try String(contentsOf: path, encoding: .utf8)
-        let load = ["--users=5000000", "--messages-a-day=100000000", "--visits-a-day=25000000", "--sessions=500000"]
+        let load = ["--users=1000000", "--visits-a-day=5000000", "--sessions=100000"]
         let report = try PlanCommand.parse(load).report()
         let lines = report.split(separator: "\n").dropLast()
         if !lines.allSatisfy(page.contains) { Issue.record("docs/operating/sizing.md lacks:\n\(report)") }
@@ -104,8 +140,10 @@ import Testing
     @Test func thePageHasTheSameFigures() throws {
         let path = URL(fileURLWithPath: #filePath).appending(path: "../../../docs/operating/sizing.md").standardized
         let page = try String(contentsOf: path, encoding: .utf8)
-        let example = try PlanCommand.parse(["--users=100000", "--messages-a-day=2000000"]).report()
-        if !page.contains(example) { Issue.record("docs/operating/sizing.md lacks:\n\(example)") }
+        for options in [["--users=100000", "--messages-a-day=2000000"], ["--users=20"]] {
+            let example = try PlanCommand.parse(options).report()
+            if !page.contains(example) { Issue.record("docs/operating/sizing.md lacks:\n\(example)") }
+        }
     }
 
     @Test func theUnitCostsAreThoseOfThePlan() throws {

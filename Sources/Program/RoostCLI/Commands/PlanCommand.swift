@@ -9,18 +9,19 @@ struct PlanCommand: ParsableCommand {
 
     private static let usual = Sizing.Load(messagesADay: 0, sessions: 0)
     private static let visitsADayOfADevice: Double = 20
+    private static let messagesADayOfAUser: Double = 20
 
-    @Option(help: "Number of accounts.")
+    @Option(help: "Daily users: the people who open the app on a usual day. Other accounts cost almost nothing.")
     var users: Int
 
-    @Option(name: .customLong("messages-a-day"), help: "Messages, edits and reactions of all users together.")
-    var messagesADay: Int
+    @Option(
+        name: .customLong("messages-a-day"),
+        help: "Messages, edits and reactions of all users together (default: 20 × users).")
+    var messagesADay: Int?
 
     @Option(
         name: .customLong("visits-a-day"),
-        help:
-            "How often all users together open the app: a session, a list and a page of history (default: 20 × users)."
-    )
+        help: "How often all users together open the app and read a chat (default: 20 × users).")
     var visitsADay: Int?
 
     @Option(help: "All devices that make those visits in a day, which the cache must hold (default: visits / 20).")
@@ -54,8 +55,9 @@ struct PlanCommand: ParsableCommand {
         let users = Int(try checked("--users", Double(users)))
         let visits = try visitsADay.map { try checked("--visits-a-day", Double($0)) }
         let allVisits: Double = visits ?? Double(users) * Self.visitsADayOfADevice
+        let messages = try messagesADay.map { try checked("--messages-a-day", Double($0)) }
         return try Sizing.Load(
-            users: Double(users), messagesADay: checked("--messages-a-day", Double(messagesADay)),
+            users: Double(users), messagesADay: messages ?? Double(users) * Self.messagesADayOfAUser,
             visitsADay: allVisits,
             devices: devices.map { try checked("--devices", Double($0)) } ?? allVisits / Self.visitsADayOfADevice,
             sessions: checked("--sessions", Double(sessions ?? max(1, users / 5))),
@@ -72,25 +74,49 @@ struct PlanCommand: ParsableCommand {
                     + "divide the users among several clusters"
             )
         }
-        func whole(_ value: Double) -> Int { Int(value.rounded(.up)) }
-        let (memory, disk) = (whole(plan.memoryBytes / 1e9), max(10, whole(plan.diskBytes / 1e9)))
-        return """
-            \(plan.nodes) machines, each with 2 cores, \(memory) GB of memory and \(disk) GB of SSD
-
-            cluster.json   "replication": 3, "partitions": \(plan.partitions)
-            cache          "durability": {"cache_bytes": \(plan.cacheBytes)}
-            peak           \(Words.several(whole(load.messagesASecond), "message")), \
+        let peak: String = """
+            \(Words.several(whole(load.messagesASecond), "message")), \
             \(Words.several(whole(load.messagesASecond * load.receivers), "delivery", "deliveries")) and \
             \(Words.several(whole(load.visitsASecond), "visit")) a second, \
             \(Words.several(whole(load.sessions), "session"))
-            whole lists    \(Int((load.wholeListShare * 100).rounded())) % of visits, one a day for each device
-            one node down  each of the others has \(Words.several(whole(plan.sessions), "session")) and uses \
-            \(whole(plan.busyCores * 100)) % of a core
-            idle traffic   \(whole(plan.idleCores * 100)) % of a core on each node, which is included above
-            disk           at most half full after \(days) days; attachments come on top
-            limited by     \(plan.limit.rawValue), at \(whole(plan.share * 100)) % of what the plan allows
-
-            This is an estimate. Check it on your machines with roost bench.
             """
+        return plan.nodes == 1 ? report(ofOne: plan, peak: peak) : report(of: plan, for: load, peak: peak)
+    }
+
+    private func whole(_ value: Double) -> Int { Int(value.rounded(.up)) }
+
+    private func machine(of plan: Sizing) -> String {
+        "\(Words.several(Sizing.cores(nodes: plan.nodes), "core")), \(whole(plan.memoryBytes / 1e9)) GB of memory and "
+            + "\(max(10, whole(plan.diskBytes / 1e9))) GB of SSD"
+    }
+
+    private func report(ofOne plan: Sizing, peak: String) -> String {
+        """
+        1 machine with \(machine(of: plan))
+
+        set up         with roost setup
+        peak           \(peak)
+        at the peak    it uses \(whole(plan.busyCores * 100)) % of its core
+        disk           at most half full after \(days) days; attachments come on top
+        if it fails    the chat is down, so keep backups elsewhere. Three such machines survive the loss of one
+        """
+    }
+
+    private func report(of plan: Sizing, for load: Sizing.Load, peak: String) -> String {
+        """
+        \(plan.nodes) machines, each with \(machine(of: plan))
+
+        cluster.json   "replication": 3, "partitions": \(plan.partitions)
+        cache          "durability": {"cache_bytes": \(plan.cacheBytes)}
+        peak           \(peak)
+        whole lists    \(Int((load.wholeListShare * 100).rounded())) % of visits, one a day for each device
+        one node down  each of the others has \(Words.several(whole(plan.sessions), "session")) and uses \
+        \(whole(plan.busyCores * 100)) % of a core, \(whole(plan.loopCores * 100)) % in its event loop
+        idle traffic   \(whole(plan.idleCores * 100)) % of a core on each node, which is included above
+        disk           at most half full after \(days) days; attachments come on top
+        limited by     \(plan.limit.rawValue), at \(whole(plan.share * 100)) % of what the plan allows
+
+        This is an estimate. Check it on your machines with roost bench.
+        """
     }
 }
