@@ -14,11 +14,14 @@ struct OverviewFrame: TextFrame {
     private var overview: Overview
     private let node: any NodeService
 
+    /// - Parameter viewer: the user as their token shows them. Only the account says whether they are a guest.
     init(from reads: Overview.Reads, for viewer: Viewer, at node: any NodeService) async {
         id = reads.id
         self.node = node
         overview = await node.overview(from: reads)
-        if let people = overview.people { overview.people = try? await node.visible(people, to: viewer) }
+        guard let people = overview.people.take(), let account = overview.account else { return }
+        let known = Viewer(viewer.user, isGuest: account.isGuest, hasBackEndToken: viewer.hasBackEndToken)
+        overview.people = try? await node.visible(people, to: known)
     }
 
     var op: String { "overview" }
