@@ -98,4 +98,14 @@ function changeResponses() {
     url.searchParams.delete('cursor')
     return Response.json({ ...await (await fetch(url, options)).json(), ...changes[name] })
   }
+  // The list's first page comes with the session's overview.
+  globalThis.WebSocket = class extends WebSocket {
+    set onmessage(take) {
+      super.onmessage = take && (({ data }) => {
+        const frame = JSON.parse(data)
+        if (frame.list) Object.assign(frame.list, JSON.parse(sessionStorage.changes ?? '{}').conversations)
+        take({ data: JSON.stringify(frame) })
+      })
+    }
+  }
 }

@@ -6,11 +6,10 @@ import { Conversations } from './conversations.js'
 import { Core } from '../core/core.js'
 import { fieldsOf, forward } from './drafts.js'
 import { environment, onDemand } from '../base/environment.js'
-import { deletedGroup, nodeTooOld, PAUSED, RoostError } from '../base/errors.js'
+import { deletedGroup, isTemporary, nodeTooOld, PAUSED, RoostError } from '../base/errors.js'
 import { indexedDBStore } from '../store/indexeddb-store.js'
 import { newId } from '../base/ids.js'
 import { describeInvite, directory, invitePath, previewGroup, qrCode, reportRefusedInvite } from './invites.js'
-import { claimLinkCode, createLinkCode } from './linking.js'
 import { Live } from './live.js'
 import { Memo } from '../base/memo.js'
 import { memoryStore } from '../store/memory-store.js'
@@ -150,7 +149,10 @@ export class Roost extends Live {
   }
 
   /** @param {string} code @param {string} deviceName */
-  claimLinkCode(code, deviceName) { return claimLinkCode(this.#core, code, deviceName) }
+  async claimLinkCode(code, deviceName) {
+    const { claimLinkCode } = await this.#whileOnline(onDemand.linking)
+    return claimLinkCode(this.#core, { isTemporary, RoostError }, code, deviceName)
+  }
 
   hasExpired() { return this.#core.account.hasExpired() }
 
@@ -316,10 +318,19 @@ export class Roost extends Live {
   async unschedule(item) { await (await this.#scheduling()).delete(item) }
 
   async #scheduling() {
-    // A browser remembers an import that has failed, so none is tried without a connection.
-    if (this.#core.http.isOffline) throw new RoostError('unreachable', 'there is no connection', { retryable: true })
-    const { Scheduling } = await onDemand.scheduling()
+    const { Scheduling } = await this.#whileOnline(onDemand.scheduling)
     return new Scheduling(this.#core, { fieldsOf, keptPreview, newId, RoostError })
+  }
+
+  /**
+   * Loads a module, but not without a connection, because a browser remembers an import that has failed.
+   * @template Module
+   * @param {() => Promise<Module>} load
+   */
+  #whileOnline(load) {
+    const { isOffline, isPaused } = this.#core.http
+    if (isOffline && !isPaused) throw new RoostError('unreachable', 'there is no connection', { retryable: true })
+    return load()
   }
 
   /** @param {string} id @param {number[]} seqs */
@@ -403,7 +414,10 @@ export class Roost extends Live {
     await this.#core.http.delete(`/devices/${deviceId}${linked ? '?linked=true' : ''}`)
   }
 
-  createLinkCode() { return createLinkCode(this.#core) }
+  async createLinkCode() {
+    const { createLinkCode } = await this.#whileOnline(onDemand.linking)
+    return createLinkCode(this.#core, { isTemporary, RoostError })
+  }
 
   /** @param {string} [password] @param {{ messages?: 'keep' | 'remove', code?: string }} options */
   deleteAccount(password, { messages = 'keep', code } = {}) {

@@ -1,8 +1,9 @@
-/** These modules are only for bots, calls, pages without TLS, photos, notifications, scheduling and threads. */
+/** These modules are for bots, calls, pages without TLS, linking, photos, notifications, scheduling and threads. */
 export const onDemand = {
   streaming: () => import('../streaming.js'),
   calls: () => import('../calls/calls.js'),
   lease: () => import('../lease.js'),
+  linking: () => import('../linking.js'),
   location: () => import('../location.js'),
   webPush: () => import('../web-push.js'),
   scheduling: () => import('../scheduling.js'),

@@ -27,26 +27,15 @@ export class Blocks {
     if (isOwnProfile(frame, this.#core.state.me)) this.load().catch(this.#retry)
   }
 
-  async load() {
+  /** @param {import('./refresh.js').Overview} [overview] which spares the request, but has only the users' ids */
+  async load(overview) {
     const number = ++this.#asked
     /** @type {import('./people.js').Told[]} */
-    const blocked = await this.#core.http.get('/blocks')
-    this.#keep(blocked.map(user => user.user_id), number)
+    const blocked = (await overview)?.blocked?.map(user_id => ({ user_id })) ?? await this.#core.http.get('/blocks')
+    if (number > this.#answered) {
+      this.#answered = number
+      this.#core.tell([{ op: 'blocked', user_ids: blocked.map(user => user.user_id) }])
+    }
     return blocked
-  }
-
-  /** @param {Promise<import('./overview.js').Overview>} [overview] which spares the request if it has the blocks */
-  async update(overview) {
-    const number = ++this.#asked
-    const blocked = overview && (await overview).blocked
-    if (blocked) this.#keep(blocked, number)
-    else await this.load()
-  }
-
-  /** @param {string[]} user_ids @param {number} number that of their request, which a later one may overtake */
-  #keep(user_ids, number) {
-    if (number <= this.#answered) return
-    this.#answered = number
-    this.#core.tell([{ op: 'blocked', user_ids }])
   }
 }

@@ -3,7 +3,6 @@ import { Connection } from '../session/connection.js'
 import { Dispatcher } from './dispatcher.js'
 import { newId } from '../base/ids.js'
 import { Lane } from '../base/lane.js'
-import { OverviewRequest } from './overview.js'
 import { mayChangeWatched, Watcher } from './presence.js'
 import { Records, removeCopies } from '../store/records.js'
 import { loadProfile, refresh } from './refresh.js'
@@ -57,10 +56,12 @@ export class Leader {
   #bookmark
   #watcher
   #retryProfile
-  /** @type {OverviewRequest | undefined} it is set while the session is at a node that offers the feature `overview` */
-  #overview = undefined
+  /**
+   * The request for the present session's overview. A session that has one also takes `describe`.
+   * @type {{ id: string, resolve: (response: any) => void, reject: () => void } | undefined}
+   */
+  #overview
   #isRetired = false
-  #wasOnline = false
   /** @type {Frame | null} for tabs that open later */
   #status = null
 
@@ -224,7 +225,9 @@ export class Leader {
   #receive(frame) {
     const { op, time } = frame
     this.#core.notices.hear(frame)
-    if (op === 'notice' || this.#overview?.take(frame)) return
+    if (op === 'notice') return
+    // An error counts as an overview without any part.
+    if (frame.id && frame.id === this.#overview?.id) return this.#overview.resolve(frame)
     if (op === 'restored') return void (this.#emptied = this.#restored(frame.errors))
     // What is said about the pieces of a streamed answer is never stored, so it does not wait for the store.
     if (['append', 'resend', 'stop', 'error'].includes(op) && frame.seq && !frame.id) return this.#core.tell([frame])
@@ -247,19 +250,25 @@ export class Leader {
   /** @param {import('../../client').Status} status @param {number | null} retryAt */
   #statusChanged(status, retryAt, limited = false) {
     const { isPaused } = this.#connection
-    const { isNodeTooOld, features } = this.#session
-    this.#overview?.abandon()
-    const hasOverview = status === 'online' && features.includes('overview')
-    this.#overview = hasOverview ? new OverviewRequest(frame => this.say(frame)) : undefined
+    const { isNodeTooOld } = this.#session
+    this.#overview?.reject()
+    this.#overview = undefined
     const told = (this.#status = { op: 'status', status, retryAt, limited, isPaused, isNodeTooOld })
     if (this.#isRetired) return
     this.#core.tell([status === 'signedOut' && this.#core.identity.isRevoked ? { ...told, reason: 'revoked' } : told])
     this.#dispatcher.setOnline(status === 'online')
-    if (status !== 'online') return
+    if (status === 'online') refresh(this.#core, () => this.#status === told, () => this.#askForOverview())
+  }
+
+  /** @returns {import('./refresh.js').Overview | undefined} which fails if the session ends first */
+  #askForOverview() {
+    if (!this.#session.hasOverview) return
+    const { since, senders: people } = this.#core.listing
+    const id = newId()
     // A subscription that is sent before the overview is checked in the same round.
-    if (hasOverview) this.#watcher.update()
-    refresh(this.#core, () => this.#status === told, this.#wasOnline, this.#overview)
-    this.#wasOnline = true
+    this.#watcher.update()
+    this.say({ op: 'overview', id, since, people })
+    return new Promise((resolve, reject) => (this.#overview = { id, resolve, reject }))
   }
 
   /**

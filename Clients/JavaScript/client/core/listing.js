@@ -3,7 +3,7 @@ import { RoostError, unlessRetryable } from '../base/errors.js'
 import { sayRead } from '../state/reading.js'
 
 /**
- * @typedef {Promise<import('./overview.js').Overview>} Overview
+ * @typedef {import('./refresh.js').Overview} Overview
  *
  * @typedef {object} Page
  * @property {import('../base/wire').ConversationRecord[]} conversations
@@ -46,12 +46,11 @@ export class Listing {
     return cursor === undefined ? undefined : since
   }
 
-  /** The senders of the newest last messages whose names the list shows, but does not keep up to date. */
+  /** The senders of last messages, whose names the list shows, but does not keep up to date. */
   get senders() {
     const kept = this.#keptPeople()
-    const messages = [...this.#core.state.conversations.values()].flatMap(({ last_message }) => last_message ?? [])
-    const senders = messages.sort((a, b) => b.sent_at - a.sent_at).map(({ sender_id }) => sender_id)
-    return [...new Set(senders)].filter(id => id && !kept.has(id)).slice(0, MAX_SENDERS)
+    const senders = [...this.#core.state.conversations.values()].flatMap(each => each.last_message?.sender_id ?? [])
+    return [...new Set(senders)].filter(id => !kept.has(id)).slice(0, MAX_SENDERS)
   }
 
   /** Returns those whose profiles come with the list's changes. */
@@ -164,7 +163,7 @@ export class Listing {
    * @param {string | null} cursor @param {string} [since] @param {Overview} [overview] @returns {Promise<Page>}
    */
   async #page(cursor, since, overview) {
-    const brought = overview && await overview
+    const brought = await overview
     if (brought?.people) this.#learnPeople(brought.people)
     const page = brought?.list ? this.#withProfiles(brought.list) : await this.#get({ cursor, since })
     let next = cursor || hasOnlyChanges(page, since) ? null : page.next_cursor

@@ -128,8 +128,6 @@ export class People {
   forget() {
     this.version++
     for (const each of [this.#users, this.#missing, this.#revisions, this.#doubted, this.#failed]) each.clear()
-    this.forgetFresh()
-    this.#expected.clear()
   }
 
   /** Makes the copies that have come so far count as old for `doubtAllBut`. */
@@ -137,11 +135,9 @@ export class People {
     this.#fresh.clear()
   }
 
-  /** @param {string[]} ids of all whose copies are on their way. Others are looked up again if they are in doubt. */
-  expect(ids) {
-    const former = this.#expected
-    this.#expected = new Set(ids)
-    if (![...former].some(id => this.#doubted.has(id) && !this.#expected.has(id))) return
+  /** @param {Told[]} users all whose copies are on their way. Others are looked up again if they are in doubt. */
+  expect(users) {
+    this.#expected = new Set(users.map(({ user_id }) => user_id))
     this.version++
     this.changed()
   }

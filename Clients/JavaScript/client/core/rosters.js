@@ -19,8 +19,8 @@ export class Rosters {
   #loading = new Map()
   /** @type {Set<string>} the open chats that the user has left, whose members are loaded if they return */
   #left = new Set()
-  /** @type {Map<string, string[]>} the known members of each conversation that the session was asked to describe */
-  #described = new Map()
+  /** The conversation that the session was last asked to describe, until it has done that. */
+  #described = ''
   #isConnecting = false
 
   /** @param {import('./core.js').Core} core */
@@ -35,17 +35,11 @@ export class Rosters {
     if (this.#isUntold(id)) this.#core.tabs.ask('describe', id)
   }
 
-  /** @param {string} id of a conversation whose members the session will send */
+  /** @param {string} id of the conversation whose members the session will send, or '' if it will send none */
   expect(id) {
     const { people, state } = this.#core
-    this.#described.set(id, state.conversations.get(id)?.members.map(({ user_id }) => user_id) ?? [])
-    people.expect([...this.#described.values()].flat())
-  }
-
-  /** @param {string[]} ids of conversations whose members have come, or will not come any more */
-  #endExpecting(ids) {
-    if (ids.filter(id => this.#described.delete(id)).length === 0) return
-    this.#core.people.expect([...this.#described.values()].flat())
+    this.#described = id
+    people.expect(state.conversations.get(id)?.members ?? [])
   }
 
   /** @param {import('../base/wire').Frame} frame which the state has taken */
@@ -54,9 +48,8 @@ export class Rosters {
     const [known, all] = [conversations.get(id), this.everybody.get(id)]
     if (op === 'status' || op === 'welcome') this.#isConnecting = status === 'connecting'
     if (op === 'cleared') this.everybody.clear()
-    if (op === 'status' && status !== 'online') this.#endExpecting([...this.#described.keys()])
     const hasOthers = conversation?.members?.length > 1 || conversation?.member_count === 1
-    if (op === 'conversation' && (known?.left || hasOthers)) this.#endExpecting([id])
+    if (this.#described && (op === 'status' || (id === this.#described && (known?.left || hasOthers)))) this.expect('')
     for (const open of op === 'welcome' ? timelines.keys() : []) {
       this.opened(open)
       this.#loadSoon(open)

@@ -54,8 +54,8 @@ export class Session {
     this.newestSeen = new NewestSeen()
     /** The session has stopped because its node is older than version 1.5. */
     this.isNodeTooOld = false
-    /** @type {string[]} the features that the last `welcome` has offered */
-    this.features = []
+    /** The last `welcome` has offered the frames `overview` and `describe`. */
+    this.hasOverview = false
   }
 
   /** When to send `wake`. */
@@ -325,7 +325,7 @@ export class Session {
     if (!welcome.features?.includes('notices')) return this.#leaveOldNode(now)
     this.#phase = 'online'
     this.#since = now
-    this.features = welcome.features
+    this.hasOverview = welcome.features.includes('overview')
     this.#liveness.heartbeat = Math.max(1, welcome.heartbeat ?? 30) * 1_000
     this.nodes.learn(welcome.nodes ?? [])
     if (welcome.node_url) this.nodes.tryLast(welcome.node_url)

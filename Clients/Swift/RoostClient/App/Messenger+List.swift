@@ -91,9 +91,6 @@ extension Messenger {
         link.levelsAsked += 1
         let levelsAsked = link.levelsAsked
         let overview: Overview? = isFirst ? try await loadOverview() : nil
-        // When this device loses its connection, others have probably lost theirs too. A random delay spreads their
-        // requests.
-        if isFirst, overview == nil, link.hasListed { try await Task.sleep(for: .milliseconds(.random(in: 0...2_000))) }
         // The token is renewed once a day, so that a user who returns now and then stays signed in.
         if let issued = account.tokenAt, time > issued + 86_400 { _ = try? await nextToken() }
         askAboutThreads(in: Set(chats.keys))
@@ -101,7 +98,6 @@ extension Messenger {
         if let level = overview?.list?.notify { keepNotifyLevel(level, ofRequest: levelsAsked) }
         try await refreshList(from: overview?.list)
         change { $0.forget(marks) }
-        link.hasListed = true
         if overview?.blocked == nil { try await loadBlocked() }
         // The list lacks the account's notification level while the user's partition on the server has no leader.
         if link.levelsAnswered < levelsAsked { try await loadNotifyLevel() }

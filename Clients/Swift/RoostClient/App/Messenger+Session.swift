@@ -26,7 +26,6 @@ struct Link {
     /// Counts how often threads were reported as possibly changed.
     var threadNewsCount: Int = 0
     var cursor: String?
-    var hasListed = false
     /// `blocksAsked` numbers the requests for the list of blocked users, and `blocksAnswered` is the number of the
     /// newest one with a response. So an older response does not replace a newer one.
     var blocksAsked: Int = 0

@@ -1,3 +1,5 @@
+// The client loads this when it is first needed, by when the node that served the page may have failed.
+import '../../client/linking.js'
 import { element } from '../../base/dom.js'
 import { explain } from '../../base/errors.js'
 import { t } from '../../base/language.js'

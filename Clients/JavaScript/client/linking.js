@@ -1,7 +1,10 @@
-import { isTemporary, RoostError } from '../base/errors.js'
-import { milliseconds } from '../state/message-view.js'
-
-/** @typedef {import('../core/core.js').Core} Core */
+/**
+ * @typedef {import('./core/core.js').Core} Core
+ *
+ * @typedef {object} Parts This module loads on demand, so it is given what it would otherwise import a second time.
+ * @property {typeof import('./base/errors.js').isTemporary} isTemporary
+ * @property {typeof import('./base/errors.js').RoostError} RoostError
+ */
 
 /** The milliseconds between two requests that ask whether the other device has acted. */
 const POLL_INTERVAL = 1_000
@@ -10,17 +13,17 @@ const MAX_OUTAGE = 120_000
 
 /**
  * Begins a link at the device that is signed in.
- * @param {Core} core @returns {Promise<import('../../client').LinkCode>}
+ * @param {Core} core @param {Parts} parts @returns {Promise<import('../client').LinkCode>}
  */
-export async function createLinkCode(core) {
+export async function createLinkCode(core, parts) {
   const { account, http, nodes } = core
   const { id, code, expires_at } = await core.http.call('POST', '/me/link-codes', {})
   const path = `/me/link-codes/${encodeURIComponent(id)}`
   return {
     code,
     link: `${nodes.home}/#link=${code}`,
-    expiresAt: milliseconds(expires_at) ?? 0,
-    waitForClaim: ({ signal } = {}) => poll(core, signal, async () => {
+    expiresAt: Math.round(expires_at * 1_000),
+    waitForClaim: ({ signal } = {}) => poll(core, parts, signal, async () => {
       const { state, device_name: deviceName, digits } = await http.get(path, {}, { signal })
       return state === 'waiting' ? null : { deviceName, digits }
     }),
@@ -35,10 +38,11 @@ export async function createLinkCode(core) {
 
 /**
  * Presents a code at the new device.
- * @param {Core} core @param {string} code @param {string} deviceName
- * @returns {Promise<import('../../client').LinkClaim>}
+ * @param {Core} core @param {Parts} parts @param {string} code @param {string} deviceName
+ * @returns {Promise<import('../client').LinkClaim>}
  */
-export async function claimLinkCode(core, code, deviceName) {
+export async function claimLinkCode(core, parts, code, deviceName) {
+  const { RoostError } = parts
   const { account, http } = core
   // A link makes a device of its own, and its token is only for that one.
   account.program?.release()
@@ -54,7 +58,7 @@ export async function claimLinkCode(core, code, deviceName) {
     digits,
     replaces: async () => (await otherLogin())?.username ?? null,
     async finish({ replace = false, signal } = {}) {
-      const { answer, replaced } = await poll(core, signal, async () => {
+      const { answer, replaced } = await poll(core, parts, signal, async () => {
         // Somebody may sign in at another tab while this one waits.
         const replaced = await otherLogin()
         if (replaced && !replace) throw new RoostError('signed_in', 'another account is signed in: pass `replace`')
@@ -64,7 +68,7 @@ export async function claimLinkCode(core, code, deviceName) {
       await core.login(account.keepLogin(account.unlessEnrolling({ username, ...answer })))
       // This ends the former user's pushes too. Errors are ignored, because this device no longer has that token.
       if (replaced) await http.post('/logout', {}, { token: replaced.token }).catch(() => {})
-      return /** @type {import('../../client').Me} */ (core.views.me())
+      return /** @type {import('../client').Me} */ (core.views.me())
     },
   }
 }
@@ -72,10 +76,10 @@ export async function claimLinkCode(core, code, deviceName) {
 /**
  * Calls `ask` until it has a result. The calls never overlap, so a refusal cannot overtake the one token of a ticket.
  * @template Result
- * @param {Core} core @param {AbortSignal | undefined} signal @param {() => Promise<Result | null>} ask
- * @returns {Promise<Result>}
+ * @param {Core} core @param {Parts} parts @param {AbortSignal | undefined} signal
+ * @param {() => Promise<Result | null>} ask @returns {Promise<Result>}
  */
-async function poll(core, signal, ask) {
+async function poll(core, { isTemporary, RoostError }, signal, ask) {
   const { environment, closes } = core
   let answeredAt = environment.now()
   while (true) {
