@@ -51,16 +51,15 @@ export const findingsOf = ({ findings }) => findings.map((finding) => ({ ...find
  */
 export async function readOverview(admin) {
   const { token } = admin
-  if (!token) return readLimitedOverview(admin)
   try {
-    return await admin.get('/admin/overview')
+    return await (token ? admin.get('/admin/overview') : readLimitedOverview(admin))
   } catch (error) {
     if (/** @type {import('./admin.js').Refusal} */ (error).status !== 401) throw error
     // Another token may have been entered during the request.
-    if (admin.token === token) {
-      admin.token = ''
-      admin.isTokenRefused = true
-    }
+    if (admin.token !== token) return readOverview(admin)
+    if (!token) throw error
+    admin.token = ''
+    admin.isTokenRefused = true
     return readOverview(admin)
   }
 }
