@@ -421,7 +421,7 @@ let package = Package(
             ]),
         tests(
             "Tests/RoostLabTests",
-            ["RoostModel", "RoostProtocol", "RoostClient", "RoostCLI", "RoostLab", nioCore, arguments]),
+            ["RoostModel", "RoostProtocol", "RoostClient", "RoostCLI", "RoostLab", nioCore]),
         tests("Tests/RoostTidyTests", []),
 
         program(

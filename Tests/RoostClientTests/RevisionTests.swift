@@ -68,7 +68,7 @@ import Testing
 
     @Test func anUpdateIsStoredWhenItIsAcknowledged() async throws {
         try await withSession { messenger, node throws in
-            #expect(node.head.uri.hasSuffix(",state"))
+            #expect(node.head.uri.hasSuffix(",state,overview"))
             node.write(ByteBuffer(string: change(2, #""kind":"edit","target":1"#)))
             #expect(await node.nextAck() == 2)
             #expect(try await storedTexts(messenger) == ["first"])

@@ -30,7 +30,9 @@ import Testing
         // Only clients write the op of a change. The server names the change by its kind.
         let frames = try SourceTree.sources.filter { $0.path.hasPrefix("Sources/Chat/RoostProtocol") }
             .map { try SourceTree.text($0.path) }.filter { !$0.contains("static var kind") }
-        let writers = try frames.joined() + lines(with: "\"op", in: "RoostProtocol", "RoostNode")
+        let writers =
+            try frames.joined() + lines(with: "\"op", in: "RoostProtocol", "RoostNode")
+            + lines(with: "var op:", in: "RoostAPI")
         let written = writers.matches(of: /(?:"op\\?":\\?|var op: String \{ )"([\w.]+)/).map { String($0.1) }
         let described = try object("asyncapi.json", "channels", "session", "messages").keys
         compare(Set(parsed.map { "client.\($0)" } + written.map { "server.\($0)" }), Set(described))

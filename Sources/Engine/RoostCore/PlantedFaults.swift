@@ -50,7 +50,7 @@
     package static let historiesNotCompared = Self(bit: 98)
     /// A follower takes the commit index of a heartbeat even if that is lower than its own.
     package static let commitGoesBack = Self(bit: 99)
-    /// When a follower gets the first entry of a term, it removes the entry before that one from its disk.
+    /// When a follower gets the first entry of a term, it removes the committed entry before that one from its disk.
     package static let overwritesCommitted = Self(bit: 102)
 
     // The following faults are in the gossip protocol (SWIM) that tells which nodes are alive.

@@ -58,7 +58,7 @@ extension ProcessSuite {
     }
 
     private func refreshed() async throws {
-        try await eventually("the list is refreshed") { bob.link.hasListed && bob.jobs[.refresh] == nil }
+        try await eventually("the list is refreshed") { bob.status == .online && bob.jobs[.refresh] == nil }
     }
 
     private func visit() async throws {

@@ -83,7 +83,9 @@ extension RaftGroup {
             outbox.stageTruncation(from: start)
             changed = log.truncate(from: start)
         }
-        if options.planted.contains(.overwritesCommitted), start > 1, entries[known].kind == .noop {
+        if options.planted.contains(.overwritesCommitted), start > 1, start - 1 <= commitIndex,
+            entries[known].kind == .noop
+        {
             outbox.stageTruncation(from: start - 1)
         }
         let news = known == 0 ? entries : Array(entries[known...])

@@ -101,8 +101,12 @@ final class Operator: @unchecked Sendable {
     private func isBlank(_ node: NodeID) -> Bool { cluster.onNode(node) { $0.knownRing == nil } == true }
 
     /// Whether every replica is filled. The disks are checked directly, because only a leader reports unfilled
-    /// replicas, so a partition without a leader looks settled.
-    private var hasAllCopies: Bool { cluster.disks().values.allSatisfy(\.lost.isEmpty) }
+    /// replicas, so a partition without a leader looks settled. One whose replicas have just started, and know no
+    /// committed configuration yet, is not filled either.
+    private var hasAllCopies: Bool {
+        let disks = cluster.disks()
+        return disks.count == cluster.configuration.partitions && disks.values.allSatisfy(\.lost.isEmpty)
+    }
 
     /// Stops the nodes that the newest ring lists as removed. Returns true once, when all commands given so far have
     /// finished.
