@@ -104,7 +104,8 @@ import Testing
         bob.session?.markRead(group, 2)
         #expect(world.run(10_000) { told(desk, of: ada.user)?.read == 2 }, "seed \(seed)")
         #expect(world.run(10_000) { told(bob, of: bob.user)?.read == 2 }, "seed \(seed)")
-        #expect(world.run(10_000) { told(ada, of: bob.user) != nil }, "seed \(seed)")
+        #expect(
+            world.run(10_000) { told(ada, of: bob.user) != nil && told(bob, of: ada.user) != nil }, "seed \(seed)")
         #expect(told(bob, of: ada.user)?.read == 0 && told(ada, of: bob.user)?.read == 0, "seed \(seed)")
     }
 

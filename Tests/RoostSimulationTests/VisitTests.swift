@@ -113,13 +113,13 @@ import Testing
         #expect(phone.count("message") == 6 && phone.count("caught_up") == 1)
     }
 
-    @Test func aRefusedOverviewOpensTheSessionAndIsItsOnlyOne() throws {
+    @Test func aRefusedOverviewOpensTheSessionAndLeavesItOneMore() throws {
         let phone = try Phone("ada", in: world, features: ["overview"])
-        phone.session?.say(ClientOverview(since: "garbage"))
-        world.run(100)
-        phone.session?.say(ClientOverview())
-        world.run(100)
-        #expect([phone.count("error"), phone.count("caught_up"), phone.count("overview")] == [2, 1, 0])
+        for (since, counts) in [("garbage", [1, 1, 0]), (nil, [1, 1, 1]), (nil, [2, 1, 1])] {
+            phone.session?.say(ClientOverview(since: since))
+            world.run(200)
+            #expect([phone.count("error"), phone.count("caught_up"), phone.count("overview")] == counts)
+        }
     }
 
     @Test func aConversationThatBeginsWhileTheSessionIsHeldIsListedAndDelivered() throws {
@@ -156,6 +156,9 @@ import Testing
         world.run(500)
         #expect(member.texts.count == 1 && member.texts.allSatisfy { $0.contains(#""username":"bob""#) })
         #expect(stranger.texts == [#"{"op":"conversation","conversation":{"id":"\#(groups[0])"},"left":true}"#])
+        stranger.session?.say(ClientDescribe(groups[0]))
+        world.run(500)
+        #expect(stranger.count("conversation") == 2)
     }
 
     /// A session with an overview decides from its copy of the account and the leader's terms. One without asks.
@@ -175,28 +178,24 @@ import Testing
             [AccountChange.unblock(bob), .block(bob)].map { Command(ChangeAccountCommand(ada, $0)) },
             [nil, later / 1_000_000].map { Command(ChangeAccountCommand(ada, .quietUntil($0))) },
         ]
-        var counts: Set<Int> = []
-        func tryAll(_ rest: ArraySlice<[Command]>) {
-            guard let choices = rest.first else {
-                world.run(300)
-                for phone in [asking, deciding] { phone.texts = [] }
-                writer.send(
-                    [nil, MessageDetails(mentions: [ada]), MessageDetails(isSilent: true)].map {
-                        let id = MessageID(.version4(using: &world.generator))
-                        return ClientSend(id: id, conversation: group, content: ByteBuffer(string: "1"), details: $0)
-                    })
-                world.run(500)
-                let notices = [asking, deciding].map { $0.texts.filter { $0.contains(#""op":"notice""#) }.sorted() }
-                #expect(notices[0] == notices[1] && deciding.count("message") == 3)
-                counts.insert(notices[1].count)
-                return
-            }
-            for choice in choices {
-                #expect(world.propose(choice) == .done)
-                tryAll(rest.dropFirst())
-            }
+        let combinations: [[Command]] = settings.reduce([[]]) { all, choices in
+            all.flatMap { before in choices.map { before + [$0] } }
         }
-        tryAll(settings[...])
+        var counts: Set<Int> = []
+        for commands in combinations {
+            for command in commands { #expect(world.propose(command) == .done) }
+            world.run(300)
+            for phone in [asking, deciding] { phone.texts = [] }
+            writer.send(
+                [nil, MessageDetails(mentions: [ada]), MessageDetails(isSilent: true)].map {
+                    let id = MessageID(.version4(using: &world.generator))
+                    return ClientSend(id: id, conversation: group, content: ByteBuffer(string: "1"), details: $0)
+                })
+            world.run(500)
+            let notices = [asking, deciding].map { $0.texts.filter { $0.contains(#""op":"notice""#) }.sorted() }
+            #expect(notices[0] == notices[1] && deciding.count("message") == 3, "\(commands)")
+            counts.insert(notices[1].count)
+        }
         #expect(counts == [0, 1, 2])
     }
 

@@ -83,7 +83,7 @@ extension Device {
     private func described(_ part: ShownPart, of conversation: ConversationID, as description: ConversationFrame?) {
         let isFinal = description?.hasOldProfiles == false
         if let description, socket != nil, isFinal || outdated.noteWritten(description.text) {
-            write(description, of: conversation)
+            write(description, of: conversation, isRequested: part == .members(conversation))
         }
         refreshed(part, isFinal ? .success(nil) : .failure(.unavailable))
     }

@@ -17,13 +17,14 @@ extension Device {
 
     func handle(_ asked: ClientOverview) {
         release()
-        guard let writer = request.overview, !exchange(&hasAskedForOverview, with: true) else {
+        guard let writer = request.overview, !hasAskedForOverview else {
             return refuse(.invalidField, "op: a session gets one overview; use the HTTP routes after it", id: asked.id)
         }
         let given: ListState? = asked.since.flatMap(writer.state)
         guard given != nil || asked.since == nil else {
             return refuse(.invalidField, ListState.complaint, id: asked.id)
         }
+        hasAskedForOverview = true
         let footprint = partitions.all.all
         let accountVersion = notifying.beginRead()
         node.onCore { node in

@@ -112,11 +112,12 @@ extension Device {
 
     /// Writes a conversation's frame. If the frame is older than a message that the client already has, another frame
     /// is requested, so that the client's last frame is correct.
-    func write(_ frame: ConversationFrame, of conversation: ConversationID) {
+    /// - Parameter isRequested: whether the client has asked for the frame, and so waits for it.
+    func write(_ frame: ConversationFrame, of conversation: ConversationID, isRequested: Bool = false) {
         if frame.hasLeft {
             // The frame that says that the user has left is written only once, although both the event and the leader's
             // notice of it ask for that frame.
-            guard !wantsState || outdated.noteWritten(frame.text) else { return }
+            guard !wantsState || outdated.noteWritten(frame.text) || isRequested else { return }
             user.onCore { $0.reviewWatched(by: self) { _ in true } }
         }
         write(frame)
