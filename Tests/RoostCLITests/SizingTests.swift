@@ -53,7 +53,8 @@ import Testing
     @Test func aSmallTeamGetsOneSmallMachineUnlessItsLoadNeedsMore() throws {
         let report = try PlanCommand.parse(["--users=20"]).report()
         #expect(report.hasPrefix("1 machine with 1 core, 1 GB of memory and 10 GB of SSD\n"))
-        #expect(try PlanCommand.parse(["--users=501"]).report().hasPrefix("3 machines"))
+        let larger = try PlanCommand.parse(["--users=501"]).report()
+        #expect(larger.hasPrefix("3 machines") && larger.contains("one would carry the load"))
         let busy = try PlanCommand.parse(["--users=20", "--messages-a-day=6000000", "--days=30"]).report()
         #expect(busy.contains(" machines, each with"))
     }
@@ -80,8 +81,8 @@ import Testing
 
     @Test func theNumberOfDevicesCanBeGiven() throws {
         let load = ["--users=1000", "--messages-a-day=10", "--visits-a-day=4000"]
-        #expect(try PlanCommand.parse(load).report().contains("whole lists    5 % of visits"))
-        #expect(try PlanCommand.parse(load + ["--devices=1000"]).report().contains("whole lists    25 % of visits"))
+        #expect(try PlanCommand.parse(load).report().contains("whole lists    25 % of visits"))
+        #expect(try PlanCommand.parse(load + ["--devices=2000"]).report().contains("whole lists    50 % of visits"))
     }
 
     /// A node of 128 follows 16 of the 1,024 partitions, so it checks no more links than that.
@@ -110,7 +111,6 @@ import Testing
             return Sizing(load, nodes: 3) { $0 == .cachedUserKilobytes ? 20 : 0 }
         }
         #expect(sizing(users: 100, devices: 100).cacheBytes == 33_554_432)
-        #expect(sizing(users: 1e6, devices: 10_000).cacheBytes == 100_000_000)
         #expect(sizing(users: 10_000, devices: 30_000).cacheBytes == 100_000_000)
         #expect(sizing(users: 10_000, devices: 10_000).memoryBytes == 132_891_136)
     }
@@ -130,7 +130,7 @@ import Testing
     }
 
     @Test(arguments: [
-        "--visits-a-day=0", "--devices=0", "--peak=nan", "--peak=inf", "--size=-1", "--days=0", "--receivers=1e12",
+        "--visits-a-day=9", "--devices=9", "--peak=nan", "--peak=inf", "--size=-1", "--days=0", "--receivers=1e12",
     ])
     func absurdLoadsAreRefused(option: String) throws {
         let command = try PlanCommand.parse(["--users=10", "--messages-a-day=1000", option])

@@ -8,7 +8,7 @@ struct PlanCommand: ParsableCommand {
         discussion: "docs/operating/sizing.md explains the estimate, and says what it leaves out.")
 
     private static let usual = Sizing.Load(messagesADay: 0, sessions: 0)
-    private static let visitsADayOfADevice: Double = 20
+    private static let visitsADayOfAUser: Double = 20
     private static let messagesADayOfAUser: Double = 20
 
     @Option(help: "Daily users: the people who open the app on a usual day. Other accounts cost almost nothing.")
@@ -24,7 +24,7 @@ struct PlanCommand: ParsableCommand {
         help: "How often all users together open the app and read a chat (default: 20 × users).")
     var visitsADay: Int?
 
-    @Option(help: "All devices that make those visits in a day, which the cache must hold (default: visits / 20).")
+    @Option(help: "All devices that make those visits in a day. Each loads its whole list once (default: users).")
     var devices: Int?
 
     @Option(help: "Devices that are connected at the peak (default: a fifth of the users).")
@@ -53,13 +53,18 @@ struct PlanCommand: ParsableCommand {
             return value
         }
         let users = Int(try checked("--users", Double(users)))
-        let visits = try visitsADay.map { try checked("--visits-a-day", Double($0)) }
-        let allVisits: Double = visits ?? Double(users) * Self.visitsADayOfADevice
+        func ofAllUsers(_ option: String, _ value: Int) throws -> Double {
+            guard value >= users else {
+                throw Failure("\(option) counts all users together, so it must be at least --users", .usage)
+            }
+            return try checked(option, Double(value))
+        }
+        let visits = try visitsADay.map { try ofAllUsers("--visits-a-day", $0) }
         let messages = try messagesADay.map { try checked("--messages-a-day", Double($0)) }
         return try Sizing.Load(
             users: Double(users), messagesADay: messages ?? Double(users) * Self.messagesADayOfAUser,
-            visitsADay: allVisits,
-            devices: devices.map { try checked("--devices", Double($0)) } ?? allVisits / Self.visitsADayOfADevice,
+            visitsADay: visits ?? Double(users) * Self.visitsADayOfAUser,
+            devices: ofAllUsers("--devices", devices ?? users),
             sessions: checked("--sessions", Double(sessions ?? max(1, users / 5))),
             receivers: checked("--receivers", receivers), contentBytes: checked("--size", Double(size)),
             days: checked("--days", Double(days)), peak: checked("--peak", peak), hasTLS: !behindProxy)
@@ -103,20 +108,24 @@ struct PlanCommand: ParsableCommand {
     }
 
     private func report(of plan: Sizing, for load: Sizing.Load, peak: String) -> String {
-        """
-        \(plan.nodes) machines, each with \(machine(of: plan))
+        let usage = "\(plan.limit.rawValue), at \(whole(plan.share * 100)) % of what the plan allows"
+        let isSpare: Bool = plan.nodes == 3 && Sizing(load, nodes: 1).share <= 1
+        let reason =
+            "one would carry the load, but beyond \(whole(Sizing.smallTeam)) users the plan allows for a failure"
+        return """
+            \(plan.nodes) machines, each with \(machine(of: plan))
 
-        cluster.json   "replication": 3, "partitions": \(plan.partitions)
-        cache          "durability": {"cache_bytes": \(plan.cacheBytes)}
-        peak           \(peak)
-        whole lists    \(Int((load.wholeListShare * 100).rounded())) % of visits, one a day for each device
-        one node down  each of the others has \(Words.several(whole(plan.sessions), "session")) and uses \
-        \(whole(plan.busyCores * 100)) % of a core, \(whole(plan.loopCores * 100)) % in its event loop
-        idle traffic   \(whole(plan.idleCores * 100)) % of a core on each node, which is included above
-        disk           at most half full after \(days) days; attachments come on top
-        limited by     \(plan.limit.rawValue), at \(whole(plan.share * 100)) % of what the plan allows
+            cluster.json   "replication": 3, "partitions": \(plan.partitions)
+            cache          "durability": {"cache_bytes": \(plan.cacheBytes)}
+            peak           \(peak)
+            whole lists    \(Int((load.wholeListShare * 100).rounded())) % of visits load all chats, as each device does once a day
+            one node down  each of the others has \(Words.several(whole(plan.sessions), "session")) and uses \
+            \(whole(plan.busyCores * 100)) % of a core, \(whole(plan.loopCores * 100)) % in its event loop
+            idle traffic   \(whole(plan.idleCores * 100)) % of a core on each node, which is included above
+            disk           at most half full after \(days) days; attachments come on top
+            \(isSpare ? "why three      " + reason : "limited by     " + usage)
 
-        This is an estimate. Check it on your machines with roost bench.
-        """
+            This is an estimate. Check it on your machines with roost bench.
+            """
     }
 }

@@ -103,7 +103,7 @@ struct Sizing {
 
         let session = 1e3 * cost(load.hasTLS ? .tlsSessionKilobytes : .sessionKilobytes)
         let presence = load.sessions * cost(.presenceBytes)
-        let cached: Double = min(load.users, load.devices) * 1e3 * cost(.cachedUserKilobytes) / survivors
+        let cached: Double = load.users * 1e3 * cost(.cachedUserKilobytes) / survivors
         cacheBytes = max(Self.defaultCacheBytes, Int((cached / 1e6).rounded(.up)) * 1_000_000)
         // The memory of a busy node includes the default cache.
         let node: Double = 1e6 * cost(.nodeMegabytes) + Double(cacheBytes - Self.defaultCacheBytes)
