@@ -263,7 +263,8 @@ import Testing
                     + #""revision":4,"sender_id":"\#(alice.id)","origin_device_id":"d","type":"text","#
                     + #""content":{"a" : 1.50, "b":"\u00e9"},"sent_at":1700000000.123456}]"#)
             func expect(_ before: UInt64?, _ after: UInt64?, _ skip: UInt32, _ limit: UInt32) -> ReadRequest {
-                HistoryRead(of: id, for: alice.id, before: before, after: after, skip: skip, limit: limit).request
+                HistoryRead(of: id, for: alice.id, before: before, after: after, skip: skip, limit: limit).with(.browse)
+                    .request
             }
             #expect(request == expect(UInt64(Int64.max), nil, 0, 50))
             #expect(try await page("?page=3&size=20").1 == expect(UInt64(Int64.max), nil, 40, 20))

@@ -102,8 +102,14 @@ struct FidelityTests {
                     #"[{"id":"C1","name":"a","is_archived":true,"topic":{"value":"t"},"pins":[{"id":"F1"},{"id":"5.1"}]}]"#,
                 "users.json": #"[{"id":"U9","name":"idle"}]"#, "canvases.json": #"[{"id":"F2"}]"#, "lists.json": "[]",
             ])
-        let starts = ["archived", "files other", "people who", "pins of files", "pins whose", "topics"]
+        let starts = ["files other", "people who", "pins of files", "pins whose", "topics"]
         #expect(starts.allSatisfy(found.notes) && !found.history.notes.joined().contains("lists.json"))
+    }
+
+    @Test func aChannelKeepsItsPurposeAndStaysArchived() throws {
+        let channel = #"{"id":"C1","name":"a","members":["U1"],"is_archived":true,"purpose":{"value":"x &amp; y"}}"#
+        let group = try slack(#""user":"U1","text":"a""#, files: ["channels.json": "[\(channel)]"]).records[0]
+        #expect(group["description"].text == "x & y" && group["closed"].isTrue && group["members_add"].isTrue)
     }
 
     @Test func aChannelThatIsAlsoListedAsPrivateIsPrivate() throws {
@@ -125,7 +131,7 @@ struct FidelityTests {
         let guests: [String] = found.history.people.filter(\.isGuest).map(\.key)
         #expect(guests == ["U2", "U3", "U4", "U5"] && found.notes("guests and people"))
         let lines = String(decoding: found.history.users(), as: UTF8.self).split(separator: "\n")
-        let marked = lines.filter { $0.hasSuffix(#""guest":true}"#) }
+        let marked = lines.filter { $0.contains(#""guest":true"#) }
         #expect(marked.count == 4)
     }
 

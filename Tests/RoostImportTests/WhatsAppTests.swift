@@ -196,6 +196,23 @@ struct WhatsAppTests {
         #expect(found.times == [1_698_540_600, 1_698_541_800] && found.texts == ["x", "y"])
     }
 
+    @Test(arguments: [
+        "look:\n[20/02/2023, 09:30:00] B: a\n[20/02/2023, 09:31:00] A: b",
+        "[20/02/2023, 09:30:00] C: a\n[20/02/2023, 09:59:30] B: b", "see\n[20/02/2023, 09:30:00] C: a",
+    ])
+    func linesThatArePastedOnTheSameDayStayInTheirMessage(_ pasted: String) throws {
+        let found = try chat(
+            "[20/02/2023, 08:00:00] B: hi\n[20/02/2023, 10:00:00] A: \(pasted)\n[20/02/2023, 10:01:00] B: oh")
+        #expect(found.texts == ["hi", pasted, "oh"])
+    }
+
+    @Test(arguments: ["<This message was edited>", "\u{200e}<Diese Nachricht wurde bearbeitet.>", "\u{200e}<編集済み>"])
+    func theNoteOfAnEditMarksItsMessage(_ note: String) throws {
+        let found = try chat("20/02/2023, 10:00 - A: at five \(note)\n20/02/2023, 10:01 - B: use <b>")
+        #expect(found.texts == ["at five", "use <b>"])
+        #expect(found.messages.map { $0["edited_at"] != .null } == [true, false])
+    }
+
     @Test func pastedChatsStayInTheirMessage() throws {
         let pasted =
             "look:\n[13/01, 09:00] C: a\n[13/01/2023, 09:00:00] C: b\n14/01/2023, 09:00 - C: c\n14/01/2023, 09:01 - A: d"

@@ -40,6 +40,9 @@ import Testing
         }
         let store = try SQLiteStore(inMemory: .init())
         try store.commit([PartitionWrite(partition: 1, changes: listings.map { .write($0) })])
-        #expect(try store.listings(partition: 1, named: "need", after: nil, limit: 10).map(\.name) == ["needle"])
+        #expect(
+            try store.listings(partition: 1, named: "need", isClosed: false, after: nil, limit: 10).map(\.name) == [
+                "needle"
+            ])
     }
 }

@@ -154,6 +154,19 @@ struct SearchTests {
         ])
     func distinct(query: String, text: String) throws { #expect(try !isFound(query, in: text)) }
 
+    @Test(
+        "Words with signs, and quoted words, match as written",
+        arguments: [
+            ("C++20", "we use c++20 now", "cake costs 200"), ("C#", "in C#.", "in C"), (".NET", "on .net 8", "the net"),
+            ("ＣＩ／ＣＤ", "our CI/CD", "CI and CD"), ("don’t", "I don't", "don t"), ("it-hel", "#it-help", "it helps"),
+            (#""red car""#, "a Red  car!", "car red"), (#""car""#, "my car", "my cart"),
+            ("„чёрный кот“", "черный кот", "кот"),
+            (#""red car" fast"#, "faster red car", "red car"),
+        ])
+    func asWritten(query: String, match: String, other: String) throws {
+        #expect(try isFound(query, in: match) && !isFound(query, in: other))
+    }
+
     @Test("Emoji, the names of files and the end of a long text are found")
     func everything() throws {
         #expect(try isFound("✅", in: "done✅!") && isFound("🇸🇪", in: "🇩🇪🇸🇪"))

@@ -15,7 +15,7 @@ struct LedGroup {
 
     init() throws {
         replica = try ApplyingReplica()
-        replica.apply(.create(id))
+        replica.apply(.create(id, name: "group"))
     }
 
     @discardableResult

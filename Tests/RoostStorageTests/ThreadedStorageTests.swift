@@ -96,6 +96,7 @@ private final class GatedStore: TableStore {
     var bytesGivenBack: UInt64 { 0 }
     func partitionWithStaleNames() throws(StoreError) -> PartitionID? { nil }
     func search(_ query: SearchQuery) throws(StoreError) -> SearchPage { SearchPage() }
+    func openGroups(mayMatch query: SearchQuery) throws(StoreError) -> [ConversationID] { [] }
     func indexMessages(maxBytes: Int) throws(StoreError) -> Int { 0 }
     func indexMessages(for query: SearchQuery, maxBytes: Int) throws(StoreError) {}
     func checkpoint() throws(StoreError) { events.append("checkpoint") }

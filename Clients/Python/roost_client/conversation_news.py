@@ -10,6 +10,7 @@ MAX_REMEMBERED = 8 * MAX_CONVERSATIONS
 DESCRIPTION = (
     *("name", "avatar", "description", "ttl", "visibility", "history", "slow_seconds", "members_add", "member_count"),
     *("silenced_until", "muted_until", "archived", "pinned", "cleared_to", "notify", "thread_unread", "scheduled"),
+    "closed",
 )
 """A change of one of these fields is news. The other counts change with every message."""
 

@@ -33,6 +33,7 @@ class Changes(TypedDict, total=False):
     history: Readable
     slow_seconds: int
     members_add: bool
+    closed: bool
 
 
 class Setup(TypedDict, total=False):

@@ -63,6 +63,7 @@ class Change(Record):
     visibility: Visibility | None = None
     history: Readable | None = None
     slow_seconds: int | None = None
+    closed: bool | None = None
     replaced: bool = False
     """From `history.timeline`: `name` and `avatar` were replaced since, and are unknown."""
 

@@ -80,14 +80,16 @@ class History:
         return [Message.of(message) for message in await self._api.get(path, seqs=",".join(map(str, seqs)))]
 
     async def search(
-        self, words: str, *, conversation_id: str | None = None, partial: bool = False
+        self, words: str, *, conversation_id: str | None = None, partial: bool = False, open_groups: bool = False
     ) -> AsyncIterator[Message]:
         """The user's messages with words that begin with these, newest first, as far back as you read on.
 
-        The `excerpt` of each shows where it matches. `partial` is as for `Conversations.all`.
+        The `excerpt` of each shows where it matches. `partial` is as for `Conversations.all`. With `open_groups`, it
+        also searches the groups that the user could read by joining.
         """
+        scope = "open" if open_groups else None
         found = self._api.pages(
-            "/search", "messages", q=words, conversation_id=conversation_id, partial=str(partial).lower()
+            "/search", "messages", q=words, conversation_id=conversation_id, partial=str(partial).lower(), scope=scope
         )
         async for message in found:
             yield Message.of(message)

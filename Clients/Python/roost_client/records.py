@@ -323,6 +323,10 @@ class Conversation(Record, Streamable):
     slow_seconds: int = 0
     """How long plain members wait between two messages."""
     members_add: bool = False
+    closed: bool = False
+    """It can be read, but takes no message, change or new member."""
+    group_chat: bool = False
+    """A private group of at most nine people without a name. It notifies as a direct chat does."""
     silenced_until: float | None = None
     """Until when the user may not send, edit, react or pin. It may be past."""
     created_at: str = ""
@@ -374,7 +378,8 @@ class Conversation(Record, Streamable):
 
     def badge(self, account_level: NotifyLevel) -> int:
         """What it adds to a badge unless it is muted or archived. Pass the `notify` of `account.me`."""
-        counts_all = self.type in ("direct", "self") or (self.notify or account_level) != "mentions"
+        usual = "all" if self.group_chat else account_level
+        counts_all = self.type in ("direct", "self") or (self.notify or usual) != "mentions"
         return self.total_unread if counts_all else self.priority_unread
 
 

@@ -8,7 +8,7 @@ import re
 from .frames import Frame
 
 _HARMLESS_POSTS = re.compile(
-    r"/(login|login/begin|logout|token|server/tokens|settings|qr-code|reports|threads/read"
+    r"/(login|login/begin|logout|token|server/tokens|settings|qr-code|reports|threads/read|password-reset/preview"
     r"|conversations/[^/]+/(members|join)|invites/[^/]+/join|team/people/[^/]+/removal)"
 )
 """A POST is sent once unless it goes to one of these paths."""

@@ -79,11 +79,12 @@ extension RoostClient {
     ///   - ttl: seconds after which new messages disappear.
     ///   - visibility: like `history` and `slowSeconds`, one of the conversation's `rules`.
     ///   - membersAdd: whether every member may add people and make invite links, or only the owner and admins.
+    ///   - isClosed: whether the group takes no more messages, changes or new members.
     @discardableResult
     public func changeConversation(
         _ id: ConversationID, name: String?? = nil, avatar: String?? = nil, description: String?? = nil,
         ttl: UInt32?? = nil, visibility: ConversationRules.Visibility? = nil, history: ConversationRules.History? = nil,
-        slowSeconds: UInt32? = nil, membersAdd: Bool? = nil, token: String
+        slowSeconds: UInt32? = nil, membersAdd: Bool? = nil, isClosed: Bool? = nil, token: String
     ) async throws(RoostError) -> Conversation {
         let seconds: JSONValue? = ttl.map { $0.map(JSONValue.count) ?? .null }
         let fields: [String: JSONValue?] = [
@@ -91,6 +92,7 @@ extension RoostClient {
             "description": description.map(Self.text),
             "visibility": visibility.map { .string($0.name) }, "history": history.map { .string($0.name) },
             "slow_seconds": slowSeconds.map(JSONValue.count), "members_add": membersAdd.map(JSONValue.bool),
+            "closed": isClosed.map(JSONValue.bool),
         ]
         return try await submit("PUT", "/api/conversations/\(id)", fields, token).decoded()
     }
@@ -210,11 +212,13 @@ extension RoostClient {
     }
 
     /// Newest first, each with its `excerpt`. Pass the last page's `nextCursor` for older ones. `partial` is as for
-    /// `conversations`.
+    /// `conversations`. With `openGroups`, it also searches the groups that the user could read by joining.
     public func search(
-        _ text: String, in id: ConversationID? = nil, cursor: String? = nil, partial: Bool = false, token: String
+        _ text: String, in id: ConversationID? = nil, cursor: String? = nil, partial: Bool = false,
+        openGroups: Bool = false, token: String
     ) async throws(RoostError) -> SearchResults {
-        let query = [("q", text), ("conversation_id", id?.description), ("cursor", cursor)]
+        let scope: String? = openGroups ? "open" : nil
+        let query = [("q", text), ("conversation_id", id?.description), ("cursor", cursor), ("scope", scope)]
         return try await get("/api/search", query + [("partial", String(partial))], token)
     }
 

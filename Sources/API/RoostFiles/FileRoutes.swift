@@ -40,7 +40,7 @@ struct FileRoutes: FeaturePart {
         guard let redirects = Bool(request.query("redirect") ?? "true") else {
             throw Problem.invalid("redirect must be true or false")
         }
-        let attachment = try await node.ask(FileRead(file, for: user))
+        let attachment = try await node.ask(FileRead(file, for: user).with(request.caller().viewer.rights))
         let url = try await FileTicket(purpose: .download, file: file, user: user).url(for: request, at: node)
         var response = Response.object {
             attachment.writeFields(to: &$0)

@@ -67,7 +67,13 @@ struct TransferRoutes: FeaturePart {
 
     private func download(_ ticket: FileTicket, _ request: Request) async throws -> Response {
         // Asked again, so that an address does not outlive the deletion of its message.
-        let file = try await node.withinHTTPTimeout { try await node.ask(FileRead(ticket.file, for: ticket.user)) }
+        let file = try await node.withinHTTPTimeout {
+            let read = FileRead(ticket.file, for: ticket.user)
+            if case .success(let file) = await node.read(read) { return file }
+            // The file may be in an open group that the user has not joined, which a guest must not read.
+            let isGuest = try await services.gate.account(ticket.user, onlyReading: true)?.isGuest != false
+            return try await node.ask(read.with(Viewer(ticket.user, isGuest: isGuest).rights))
+        }
         let (size, tag) = (Int(file.size), "\"\(file.file)\"")
         var response = Response(status: .ok, headers: Self.headers(of: file))
         response.headers.add(name: "etag", value: tag)

@@ -40,7 +40,8 @@ struct Agent: Sendable {
 
     func message(_ seq: UInt64, in id: ConversationID) async throws -> Message? {
         guard Message.seqs.contains(seq) else { return nil }
-        return try await node.ask(HistoryRead(of: id, for: user, before: seq + 1, after: seq - 1, limit: 1)).first
+        let read = HistoryRead(of: id, for: user, before: seq + 1, after: seq - 1, limit: 1)
+        return try await node.ask(read.with(viewer.rights)).first
     }
 
     /// Reads the given conversations as the user sees them, and leaves out those that the user is not in.

@@ -25,7 +25,7 @@ struct HistoryTool {
             let page = HistoryRead(
                 of: id, for: agent.user, before: isBackward ? seq : nil, after: isBackward ? nil : seq,
                 limit: UInt32(limit))
-            return try await agent.node.ask(ThreadHistoryRead(page, root: thread))
+            return try await agent.node.ask(ThreadHistoryRead(page, root: thread).with(agent.viewer.rights))
         }
 
         if thread != nil, root == nil, try await read(from: isBackward ? UInt64(Int64.max) : 0, limit: 1).isEmpty {

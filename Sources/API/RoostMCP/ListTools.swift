@@ -43,11 +43,12 @@ struct ListTools {
         let after = try arguments.cursor { UserID($0) }
         let options = message.details?.poll?.options ?? []
         let reactions = try await agent.node.ask(
-            ReactionsRead(to: message.seq, in: message.conversation, for: agent.user))
+            ReactionsRead(to: message.seq, in: message.conversation, for: agent.user).with(agent.viewer.rights))
         var votes: [UserVotes] = []
         if !options.isEmpty {
             votes = try await agent.node.ask(
-                VotesRead(of: message.seq, in: message.conversation, for: agent.user, after: after))
+                VotesRead(of: message.seq, in: message.conversation, for: agent.user, after: after).with(
+                    agent.viewer.rights))
         }
         let all = Set(reactions.map(\.user) + votes.map(\.user)).filter { user in after.map { $0 < user } ?? true }
         let users = try all.sorted().prefix(arguments.limit(atMost: 100))
@@ -80,6 +81,7 @@ struct ListTools {
             json.field(
                 "description",
                 ifPresent: conversation.description.map { TokenBudget.shortened($0, to: TokenBudget.message) })
+            if conversation.access?.rules.isClosed == true { json.field("closed", true) }
             json.field("member_count", conversation.memberCount)
             json.field("unread", conversation.reading?.unread)
             guard let reading = conversation.reading else { return }

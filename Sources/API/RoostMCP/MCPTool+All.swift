@@ -33,7 +33,12 @@ extension MCPTool {
         MCPTool(
             name: "search_messages", summary: "Finds messages, newest first. Give a query, filters, or both.",
             optional: [
-                Parameter(name: "query", meaning: "Words or their beginnings, which must all occur."),
+                Parameter(
+                    name: "query",
+                    meaning: "Words or their beginnings, which must all occur. Quoted words match as written."),
+                Parameter(
+                    name: "open_groups", type: .boolean,
+                    meaning: "Also searches the open groups that the user has not joined."),
                 Parameter(name: "from", meaning: "The sender's id, username or name, or me."), conversation,
                 Parameter(name: "has", meaning: "One of file, link and poll."),
                 Parameter(name: "mentions", type: .boolean, meaning: "Finds only messages that mention the user."),

@@ -105,7 +105,12 @@ extension Agent {
     func views(of messages: [Message], in known: ConversationSnapshot? = nil) async throws -> [MessageView] {
         let conversations =
             if let known { [known] } else { try await describe(Set(messages.map(\.conversation)).sorted()) }
-        let names = try await names(of: conversations)
+        var names = try await names(of: conversations)
+        // The other messages are from open groups that the user has not joined.
+        let others = Set(messages.map(\.conversation)).subtracting(conversations.map(\.id)).sorted()
+        for case let group? in try await concurrently(others, { try await node.ask(ListingRead(of: $0, for: user)) }) {
+            names[group.id] = group.name
+        }
         let quotes = try await concurrently(messages) { each -> Message? in
             guard let seq = each.details?.replyTo else { return nil }
             return try await message(seq, in: each.conversation)

@@ -40,6 +40,7 @@ struct SearchTool: Sendable {
         var read = SearchRead(
             for: terms.words, by: agent.user, in: id, before: min(cursor.before, terms.before ?? .max),
             limit: UInt32(limit + cursor.shown))
+        if try id != nil || arguments.optional("open_groups") == true { read.rights = agent.viewer.rights }
         if terms.hasFilter {
             read.filter = SearchFilter(
                 sender: senders.first?.user, part: terms.part, mentioned: terms.mentionsUser ? agent.user : nil,
@@ -84,7 +85,8 @@ struct SearchTool: Sendable {
                 return try await node.ask(narrowed)
             }
         }
-        let footprint = await node.footprint(of: agent.user)
+        let all = PartitionSet(count: node.configuration.partitions).all
+        let footprint = read.rights == .membership ? await node.footprint(of: agent.user) : all
         return try await node.gather(from: footprint) { _ in read }.whole().map(\.answer)
     }
 

@@ -44,7 +44,7 @@ struct TextTools {
         let size = Int(clamping: file.size)
         let offset = try Self.offset(in: arguments, size: size)
         let bytes = try await agent.services.fileReader.read(
-            (offset..<size).prefix(Self.window), of: file.file, for: agent.user)
+            (offset..<size).prefix(Self.window), of: file.file, for: agent.viewer)
         let part = TextPart(bytes[...], at: offset, of: size, budget: TokenBudget.page)
         let damaged = part.text.unicodeScalars.count { $0 == "\u{FFFD}" }
         guard !bytes.contains(0), damaged <= max(1, part.text.unicodeScalars.count / 10) else {

@@ -41,7 +41,8 @@ struct UnreadEntry {
         mentions = thread?.mentions ?? snapshot.reading?.mentions ?? 0
         isMuted = snapshot.settings.mutedUntil > now
         isAlone = snapshot.memberCount == 1
-        let usual: Priority = snapshot.type == .direct ? .direct : thread == nil ? .group : .thread
+        let usual: Priority =
+            snapshot.type == .direct || snapshot.isGroupChat ? .direct : thread == nil ? .group : .thread
         position = Position(
             priority: mentions > 0 ? .mention : isMuted ? .muted : usual,
             place: thread?.place ?? ThreadPlace(lastAt: snapshot.listPlace.activeAt, conversation: snapshot.id, root: 0)

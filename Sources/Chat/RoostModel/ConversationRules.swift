@@ -35,10 +35,15 @@ public struct ConversationRules: Sendable, Equatable {
     public var slowSeconds: UInt32
     /// Whether every member may add people and make invite links.
     public var membersAdd: Bool
+    /// Whether the group is finished. It then takes no message, change or new member, and can still be read.
+    public var isClosed: Bool
 
     public init(
-        visibility: Visibility = .private, history: History = .joined, slowSeconds: UInt32 = 0, membersAdd: Bool = false
+        visibility: Visibility = .private, history: History = .joined, slowSeconds: UInt32 = 0,
+        membersAdd: Bool = false,
+        isClosed: Bool = false
     ) {
+        self.isClosed = isClosed
         self.visibility = visibility
         self.history = history
         self.slowSeconds = slowSeconds
@@ -52,6 +57,7 @@ public struct ConversationUpdate: Sendable, Equatable {
     public enum Field: String, Sendable, CaseIterable {
         case name, avatar, ttl, visibility, history
         case slowSeconds = "slow_seconds"
+        case closed
     }
 
     /// The settings that the update has changed, in the order of `Field.allCases`.

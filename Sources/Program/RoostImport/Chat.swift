@@ -100,6 +100,12 @@ package struct Chat {
     var stableID: ConversationID?
     package var name = ""
     package var kind = Kind.group
+    /// Whether the chat is a direct one among several people. Its `name` is then only for the import's messages.
+    var isUnnamed: Bool = false
+    var description: String?
+    var isClosed: Bool = false
+    /// Whether this is the channel that everybody in a Slack workspace is in.
+    package var isGeneral: Bool = false
     /// Whether the export says who the members are, rather than only who has written.
     package var listsMembers: Bool = false
     /// The members, as indexes into `History.people`. The first becomes the owner, unless another member has an
@@ -126,6 +132,8 @@ package struct Chat {
     /// The members who may have left, each with the line of the notice that leaves it open.
     var doubts: [(person: History.Person, line: Int)] = []
     private(set) var entries: [Entry] = []
+    /// The people who have sent a message, as indexes into `History.people`.
+    private(set) var writers: Set<Int> = []
 
     package var count: Int { entries.count }
     /// The times of the first and the last message, in microseconds since 1970.
@@ -166,6 +174,7 @@ package struct Chat {
             entries.sort { ($0.time, $0.offset) < ($1.time, $1.offset) }
         }
         byNumber = numbered()
+        writers = Set(entries.lazy.map { Int($0.sender) })
         var known = Set(members)
         for index in entries.indices {
             if known.insert(Int(entries[index].sender)).inserted, kind != .direct, history.product != .slack {

@@ -54,7 +54,13 @@ extension History {
             let account = username(of: person)
             guard known.insert(account).inserted else { continue }
             let names = #""username":\#(JSON.quoted(account)),"name":\#(JSON.quoted(person.name))"#
-            part.write(#"{"record":"user",\#(names),"guest":\#(guests.contains(account))}"#)
+            var line = #"{"record":"user",\#(names),"guest":\#(guests.contains(account))"#
+            if person.account == nil {
+                let origin = JSON.quoted("\(product):\(person.hasID && person.bot == nil ? person.key : account)")
+                line += #","stands_for":\#(origin),"# + (person.standing == .bot ? #""bot":true"# : #""joined":false"#)
+                if person.standing == .deactivated { line += #","disabled":true"# }
+            }
+            part.write(line + "}")
         }
         return part.records
     }
@@ -63,7 +69,10 @@ extension History {
     package func usernames(in chat: Chat) -> [String] {
         var seen: Set<String> = []
         let members = chat.members.map { people[$0] }
-        return (members.filter { $0.account != nil } + members).map(username).filter { seen.insert($0).inserted }
+        let fit = members.filter(\.isFitOwner)
+        return (fit.filter { $0.account ?? $0.placeholder != nil } + fit + members).map(username).filter {
+            seen.insert($0).inserted
+        }
     }
 
     /// Returns the next part and advances the bookmark. Returns nil after the last part.
@@ -207,14 +216,25 @@ extension History {
         if chat.kind == .direct, names.count <= 2 {
             line += #","type":"\#(names.count == 2 ? "direct" : "self")""#
         } else {
-            line += #","type":"\#(chat.kind == .channel ? "channel" : "group")","name":\#(JSON.quoted(chat.name))"#
+            line += #","type":"\#(chat.kind == .channel ? "channel" : "group")""#
+            if !chat.isUnnamed { line += #","name":\#(JSON.quoted(chat.name))"# }
+            if let text = chat.description { line += #","description":\#(JSON.quoted(text))"# }
+            if chat.isClosed { line += #","closed":true"# }
+            if !chat.members.contains(where: { people[$0].isFitOwner }) { line += #","ownerless":true"# }
         }
-        part.write(line + (chat.kind == .open ? #","visibility":"open","history":"all"}"# : "}"))
+        // These are the rules of an open group that is made in the web chat.
+        part.write(line + (chat.kind == .open ? #","visibility":"open","history":"all","members_add":true}"# : "}"))
         // These memberships only keep a former member from owning the group. The import takes the seqs from `moves`.
         let leavers = Set(chat.leavers.map(username))
+        let writers = Set(chat.writers.map { username(of: people[$0]) })
         for name in names {
-            let member = #"{"record":"member","conversation_id":"\#(chat.id)","user_id":\#(JSON.quoted(name))"#
-            part.write(member + (leavers.contains(name) ? #","memberships":[{"after":0,"through":0}]}"# : "}"))
+            var member = #"{"record":"member","conversation_id":"\#(chat.id)","user_id":\#(JSON.quoted(name))"#
+            if leavers.contains(name) {
+                member += #","memberships":[{"after":0,"through":0}]"#
+            } else if writers.contains(name) {
+                member += #","has_written":true"#
+            }
+            part.write(member + "}")
         }
     }
 

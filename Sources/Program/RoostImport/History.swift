@@ -13,6 +13,8 @@ package final class History {
         /// The existing accounts that the operator has chosen with `--user`: their usernames, by a sender's name or id
         /// in the export.
         package var accounts: [String: String] = [:]
+        /// The usernames of placeholders that do not get a generated one, by the people's ids in the export.
+        package var placeholders: [String: String] = [:]
         /// The name for a WhatsApp chat, whose file does not contain one.
         package var name: String?
         /// The usernames of further members to add, if the export has only one chat.
@@ -40,7 +42,16 @@ package final class History {
         var names: [String] = []
         /// The id of the bot, if this is one of the names that a bot posts under.
         var bot: String?
+        /// The username of the person's placeholder, if it is not a generated one.
+        var placeholder: String?
+        package var standing = Standing.active
+
+        /// Whether the person can own a group. An existing account counts as it is here, not as in the export.
+        var isFitOwner: Bool { !isGuest && (account != nil || standing == .active) }
     }
+
+    /// What an export says of somebody, which their new account keeps.
+    package enum Standing { case active, deactivated, bot }
 
     package let product: Product
     package private(set) var people: [Person] = []
@@ -91,7 +102,7 @@ package final class History {
         }
         let end = lastMessageTime
         for chat in chats {
-            for entry in chat.entries where entry.edited > end {
+            for entry in chat.entries where entry.edited > end && product != .whatsapp {
                 note(
                     "edits after the export's last message, dated earlier",
                     at: "\(JSON.quoted(chat.name)), \(entry.number)")
@@ -170,6 +181,7 @@ package final class History {
         var person = Person(
             key: key, name: (name ?? label)?.visible ?? key, hasID: id != nil, isGuest: isGuest, names: names())
         person.account = match(for: person).flatMap { accounts[$0] }
+        person.placeholder = id.flatMap { options.placeholders[$0] }
         indexes[key] = people.count
         people.append(person)
         return people.count - 1
@@ -178,8 +190,11 @@ package final class History {
     func persona(named name: String, of bot: String) -> Int {
         let index = person(id: "\(bot) \(name.visible)", name: name, isGuest: false)
         people[index].bot = bot
+        people[index].standing = .bot
         return index
     }
+
+    func set(_ standing: Standing, of person: Int) { people[person].standing = standing }
 
     /// Notes that a guest of the export already has a member's account. An import changes no account, so the person
     /// stays a member.
@@ -247,16 +262,23 @@ package final class History {
     /// Returns the username of the person's chosen account, or else of a placeholder account. For a person without an
     /// id, the placeholder is specific to the export's chat, because the same name elsewhere may be another person.
     package func username(of person: Person) -> String {
-        if let account = person.account { return account }
+        if let chosen = person.account ?? person.placeholder { return chosen }
+        let scope = person.hasID ? nil : product == .whatsapp ? chats.first?.id.description ?? "" : namelessScope
+        return Self.generatedUsername(of: person.key, from: product, within: scope)
+    }
+
+    /// - Parameter scope: what tells people with the same key apart, or nil if the key is the product's id.
+    package static func generatedUsername(of person: String, from product: Product, within scope: String? = nil)
+        -> String
+    {
         func plain(_ text: String) -> String {
             let letters = text.decomposedStringWithCanonicalMapping.lowercased().utf8.filter { $0 < 0x80 }
             let words = letters.split { !(0x61...0x7a).contains($0) && !(0x30...0x39).contains($0) }
             return words.map { String(decoding: $0, as: UTF8.self) }.joined(separator: "-")
         }
-        let key = plain(person.key)
-        if person.hasID, key == person.key.lowercased(), key.count <= 40 { return "\(product)-\(key)" }
-        let scope = person.hasID ? "" : product == .whatsapp ? chats.first?.id.description ?? "" : namelessScope
-        let hash = UUID128.derived("\(product) \(scope) \(person.key)").description.suffix(10)
+        let key = plain(person)
+        if scope == nil, key == person.lowercased(), key.count <= 40 { return "\(product)-\(key)" }
+        let hash = UUID128.derived("\(product) \(scope ?? "") \(person)").description.suffix(10)
         return "\(key.isEmpty ? product.rawValue : String(key.prefix(32)))-\(hash)"
     }
 

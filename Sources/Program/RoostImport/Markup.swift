@@ -25,6 +25,6 @@ enum Markup {
 }
 
 extension History.Person {
-    /// The name to write after `@` in a mention of this person: their chosen account, or else their name in the export.
-    var mention: String { account ?? name }
+    /// The name to write after `@` in a mention of this person: their username, unless that is a generated one.
+    var mention: String { account ?? placeholder ?? name }
 }

@@ -198,7 +198,9 @@ package struct Overlap {
         let isEqual = lines[1].elementsEqual(stored.content.readableBytesView)
         let reactions = state.reactions.reduce(0) { $0 + Int($1.count) }
         // An import may have stored an edit with an earlier time than the export gives, so the texts are compared too.
-        let lacksEdit = entry.edited > state.editedAt ?? 0 && (!isEqual || state.editedAt == nil)
+        // WhatsApp does not say when a message was edited, so its export cannot tell which text is the newer one.
+        let lacksEdit =
+            history.product != .whatsapp && entry.edited > state.editedAt ?? 0 && (!isEqual || state.editedAt == nil)
         matches[index] = Match(
             id: stored.id, seq: stored.seq, sender: stored.sender, thread: stored.details?.thread,
             lacksEdit: lacksEdit && !state.isDeleted,

@@ -97,7 +97,9 @@ struct CommandCodecTests {
     private static let broken: [(hex: String, error: PeerCodecError)] = [
         ("", .truncated),
         ("00", .invalid("command")),
-        ("fe", .invalid("command")),
+        ("fd", .invalid("command")),
+        ("fe", .truncated),
+        ("fe01fe", .invalid("rights")),
         ("03\(zeroID)0102", .invalid("flag")),
         ("05\(zeroID)05", .invalid("ConversationType")),
         // Device names: empty, 65 bytes long, with a space, not UTF-8, shorter than announced.

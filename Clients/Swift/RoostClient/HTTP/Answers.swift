@@ -107,10 +107,13 @@ public struct Conversation: Sendable, Equatable, Decodable {
     @OrEmpty public var clearedTo: UInt64
     /// From `changeSettings`: the user is no longer a member, so all but `id` and their own settings is empty.
     @OrEmpty public var hasLeft: Bool
+    /// Whether it is a private group of at most nine people without a name, which notifies as a direct chat does.
+    @OrEmpty public var isGroupChat: Bool
     @OrEmpty private var visibility: String
     @OrEmpty private var history: String
     private let slowSeconds: UInt32?
     private let membersAdd: Bool?
+    @OrEmpty private var isClosed: Bool
     @OrEmpty private var level: String
 
     /// Nil if it follows the account's level.
@@ -119,7 +122,7 @@ public struct Conversation: Sendable, Equatable, Decodable {
     public var rules: ConversationRules {
         ConversationRules(
             visibility: .init(name: visibility) ?? .private, history: .init(name: history) ?? .joined,
-            slowSeconds: slowSeconds ?? 0, membersAdd: membersAdd == true)
+            slowSeconds: slowSeconds ?? 0, membersAdd: membersAdd == true, isClosed: isClosed)
     }
 
     private enum CodingKeys: String, CodingKey {
@@ -128,7 +131,8 @@ public struct Conversation: Sendable, Equatable, Decodable {
         case readSeq = "read_seq", lastMessage = "last_message", mutedUntil = "muted_until"
         case clearedTo = "cleared_to", hasLeft = "left", threadUnread = "thread_unread"
         case threadMentions = "thread_mentions", totalUnread = "total_unread", revision
-        case priorityUnread = "priority_unread", level = "notify", scheduled
+        case priorityUnread = "priority_unread", level = "notify", scheduled, isClosed = "closed", isGroupChat =
+            "group_chat"
         case visibility, history, slowSeconds = "slow_seconds", membersAdd = "members_add", silencedUntil =
             "silenced_until"
     }

@@ -5,6 +5,7 @@ enum RepeatPolicy {
     /// the path.
     private static let harmlessPosts = [
         "login", "login/begin", "logout", "token", "server/tokens", "settings", "qr-code", "reports", "threads/read",
+        "password-reset/preview",
         "conversations", "conversations/*/members", "conversations/*/join", "invites/*/join", "team/people/*/removal",
     ]
     /// Requests with other methods than GET and POST are repeated, except on these paths, where they use up a code or a

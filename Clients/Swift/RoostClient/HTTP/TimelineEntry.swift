@@ -36,8 +36,8 @@ public struct StoredEvent: Sendable, Equatable, Codable {
     /// The roles that changed, by user id.
     @OrEmpty public var roles: [String: String]
 
-    /// Which of `name`, `avatar`, `ttl`, `visibility`, `history` and `slow_seconds` changed. The list is empty if a
-    /// node of version 1.0 stored the event.
+    /// Which of `name`, `avatar`, `ttl`, `visibility`, `history`, `slow_seconds` and `closed` changed. The list is
+    /// empty if a node of version 1.0 stored the event.
     @OrEmpty public var changed: [String]
     public let name: String?
     public let avatar: String?
@@ -45,6 +45,7 @@ public struct StoredEvent: Sendable, Equatable, Codable {
     public let visibility: String?
     public let history: String?
     public let slowSeconds: UInt32?
+    public let isClosed: Bool?
     /// Whether a later event has replaced `name` and `avatar`, so that their values in this event are no longer known.
     @OrEmpty public var isReplaced: Bool
 
@@ -63,11 +64,12 @@ public struct StoredEvent: Sendable, Equatable, Codable {
             id: id, seq: seq, sender: sender, sentAt: sentAt, kind: kind, added: [], removed: [], roles: [:],
             changed: changed, name: nil, avatar: nil, ttl: ifChanged("ttl", ttl),
             visibility: ifChanged("visibility", visibility), history: ifChanged("history", history),
-            slowSeconds: ifChanged("slow_seconds", slowSeconds), isReplaced: true)
+            slowSeconds: ifChanged("slow_seconds", slowSeconds), isClosed: ifChanged("closed", isClosed),
+            isReplaced: true)
     }
 
     private enum CodingKeys: String, CodingKey {
-        case id, seq, kind, added, removed, roles, changed, name, avatar, ttl, visibility, history
+        case id, seq, kind, added, removed, roles, changed, name, avatar, ttl, visibility, history, isClosed = "closed"
         case sender = "sender_id", sentAt = "sent_at", slowSeconds = "slow_seconds", isReplaced = "replaced"
     }
 }

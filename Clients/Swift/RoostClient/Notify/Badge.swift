@@ -5,7 +5,7 @@ extension Conversation {
     /// archived.
     /// - Parameter accountLevel: the account's notification level, which is `notify` in the user's profile.
     public func badge(accountLevel: NotifyLevel) -> Int {
-        (notify ?? accountLevel).countsAll(in: type) ? totalUnread : priorityUnread
+        (notify ?? (isGroupChat ? .all : accountLevel)).countsAll(in: type) ? totalUnread : priorityUnread
     }
 }
 
@@ -13,7 +13,8 @@ extension ConversationRecord {
     var notifyLevel: NotifyLevel? { NotifyLevel(name: notify ?? "") }
 
     func badge(accountLevel: NotifyLevel) -> Int {
-        if (notifyLevel ?? accountLevel).countsAll(in: type) { return shownTotalUnread }
+        let usual: NotifyLevel = isGroupChat == true ? .all : accountLevel
+        if (notifyLevel ?? usual).countsAll(in: type) { return shownTotalUnread }
         return min(shownTotalUnread, priorityCount(withMentions: min(mentions ?? 0, shownUnread)))
     }
 

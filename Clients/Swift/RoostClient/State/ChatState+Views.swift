@@ -53,7 +53,7 @@ extension ChatState {
         let names = others.isEmpty ? person(me).name : others.prefix(5).map(\.name).joined(separator: ", ")
         let role = record.hasLeft ? nil : members.first { $0.id == me }?.role ?? .member
         let isPeerGone = peer.map { $0.isDeleted || $0.isDisabled } ?? false
-        let mayPost = role != nil && (type != .channel || role != .member) && !isPeerGone
+        let mayPost = role != nil && (type != .channel || role != .member) && !isPeerGone && record.isClosed != true
         let created = record.createdAt.flatMap { try? Date($0.prefix(19) + "Z", strategy: .iso8601) }
         let activeAt: Date? = [last?.sentAt, record.activeAt.map(Date.init(timeIntervalSince1970:))]
             .compactMap { $0 }.max()
@@ -77,7 +77,7 @@ extension ChatState {
             rules: ConversationRules(
                 visibility: .init(name: record.visibility ?? "") ?? .private,
                 history: .init(name: record.history ?? "") ?? .joined, slowSeconds: record.slowSeconds ?? 0,
-                membersAdd: record.membersAdd == true),
+                membersAdd: record.membersAdd == true, isClosed: record.isClosed == true),
             isBlocked: isBlocked, silencedUntil: silencedUntil, canSend: mayPost && !isBlocked && silencedUntil == nil,
             isDeleted: record.isDeleted)
     }

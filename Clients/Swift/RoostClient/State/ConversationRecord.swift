@@ -46,6 +46,8 @@ struct ConversationRecord: Codable, Equatable, Sendable {
     var history: String?
     var slowSeconds: UInt32?
     var membersAdd: Bool?
+    var isClosed: Bool?
+    var isGroupChat: Bool?
     var createdAt: String?
     var memberCount: Int?
     var members: [PersonRecord]?
@@ -100,7 +102,7 @@ struct ConversationRecord: Codable, Equatable, Sendable {
         case threadUnread = "thread_unread", threadMentions = "thread_mentions", totalUnread = "total_unread"
         case revision, membersRevision = "members_revision", ownMark = "own_mark", seenTo = "seen_to"
         case threadMarks = "thread_marks", expiring, readByAll = "read_by_all", deliveredToAll = "delivered_to_all"
-        case priorityUnread = "priority_unread", notify, scheduled
+        case priorityUnread = "priority_unread", notify, scheduled, isClosed = "closed", isGroupChat = "group_chat"
     }
 
     /// Whether this is a lean row: a short form for lists, whose `members` has only the user's own membership.
@@ -149,6 +151,8 @@ struct ConversationRecord: Codable, Equatable, Sendable {
         history = told.history
         slowSeconds = told.slowSeconds
         membersAdd = told.membersAdd
+        isClosed = told.isClosed
+        isGroupChat = told.isGroupChat
         createdAt = told.createdAt
         memberCount = told.memberCount
         silencedUntil = told.silencedUntil

@@ -17,10 +17,12 @@ struct AccessRoutes: FeaturePart {
     func add(to table: RouteTable) {
         table.get("/api/directory", .user) { try await directory($0, $0.caller(calls: node.callsOfAll).user) }
         table.get("/api/directory/:id", .user) { request in
-            guard let listing = try await node.ask(ListingRead(of: request.id("id"), for: request.caller().user)) else {
-                throw Problem(.unknownConversation)
+            let read = try ListingRead(of: request.id("id"), for: request.caller().user).with(.browse)
+            guard let listing = try await node.ask(read) else { throw Problem(.unknownConversation) }
+            return .object {
+                listing.writeFields(to: &$0)
+                $0.field("readable", listing.isBrowsable)
             }
-            return .json { $0.value(listing) }
         }
         table.post("/api/conversations/:id/join", .user) {
             let command = try JoinCommand($0.id("id"), as: $0.caller().user)
@@ -39,9 +41,11 @@ struct AccessRoutes: FeaturePart {
         let cursor = request.query("cursor") ?? ""
         let after = DirectoryPlace(base64URL: cursor)
         guard cursor.isEmpty || after != nil else { throw Problem.invalid("cursor is not valid") }
+        let isClosed = try request.flag("closed")
+        if isClosed, await !node.isUpgraded() { throw Problem.unavailable(Rejection.awaitsUpgrade) }
         let found: Gathered<[Listing]> = try await node.mergedPage(
             of: Int(limit), after: after, sortedBy: { (listing: Listing) in listing.place },
-            read: { DirectoryRead(named: text, for: user, after: $0, limit: $1) })
+            read: { DirectoryRead(named: text, for: user, after: $0, limit: $1, isClosed: isClosed) })
         let page = found.value
         let isIncomplete = try request.isIncomplete(found.failure)
         return .object {
@@ -55,7 +59,7 @@ struct AccessRoutes: FeaturePart {
         let limit = try request.query("limit", in: 1...Self.maxRestrictionsPage) ?? Self.maxRestrictionsPage
         let after = try request.query("after", as: UserID.self)
         let read = try RestrictionsRead(of: request.id("id"), for: viewer.user, after: after, limit: limit)
-        let page = try await node.ask(read)
+        let page = try await node.ask(read.with(services.rights(of: request)))
         let people = try await node.masked(node.people(page.map(\.user)), for: viewer)
         return .object {
             $0.objects("restrictions", page) { json, restraint in
@@ -76,5 +80,6 @@ extension Listing: JSONRecord {
         json.field("avatar", avatar)
         json.field("description", description)
         json.field("member_count", memberCount)
+        if isClosed { json.field("closed", true) }
     }
 }

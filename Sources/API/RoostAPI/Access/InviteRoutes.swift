@@ -26,9 +26,20 @@ struct InviteRoutes: FeaturePart {
     func add(to table: RouteTable) {
         let path = "/api/conversations/:id/invites"
         let admin = ChangeMembersCommand.theOperator
-        table.post(path, .user) { try await create($0, to: $0.id("id"), by: $0.caller().user) }
-        table.get(path, .user) { try await list(invites(to: $0.id("id"), for: $0.caller().user), to: $0.id("id")) }
-        table.delete(path + "/:invite", .user) { try await revoke($0, to: $0.id("id"), by: $0.caller().user) }
+        table.post(path, .user) { request in
+            try await services.managing(request) {
+                try await create(request, to: request.id("id"), by: request.caller().user, with: $0)
+            }
+        }
+        table.get(path, .user) {
+            try await list(
+                invites(to: $0.id("id"), for: $0.caller().user, with: services.rights(of: $0)), to: $0.id("id"))
+        }
+        table.delete(path + "/:invite", .user) { request in
+            try await services.managing(request) {
+                try await revoke(request, to: request.id("id"), by: request.caller().user, with: $0)
+            }
+        }
         table.get("/admin/group-invites", .admin) { try await listOfGroups($0) }
         table.delete("/admin/conversations/:id/invites/:invite", .admin) {
             try await revoke($0, to: $0.id("id"), by: admin)
@@ -60,8 +71,10 @@ struct InviteRoutes: FeaturePart {
             })
     }
 
-    private func create(_ request: Request, to conversation: ConversationID?, by user: UserID) async throws -> Response
-    {
+    private func create(
+        _ request: Request, to conversation: ConversationID?, by user: UserID,
+        with rights: OpenGroupRights = .membership
+    ) async throws -> Response {
         let body = try request.json(mayBeEmpty: true)
         let grant: Invite.Grant? = try body.optional("guest") == true ? .guest : nil
         let code = conversation.map(InviteCode.init(to:)) ?? InviteCode(granting: grant)
@@ -77,7 +90,7 @@ struct InviteRoutes: FeaturePart {
             "invite=\(invite.id)" + (listed.isEmpty ? "" : " conversations=\(listed)")
                 + (grant == nil ? "" : " guest=true"))
         try await node.apply(
-            ChangeInvitesCommand(of: conversation, by: user, .create(invite)),
+            Command(ChangeInvitesCommand(of: conversation, by: user, .create(invite))).with(rights),
             explaining: [
                 .limitExceeded: .limitExceeded(
                     "a group may have \(Invite.maxOfConversation) invites, and the cluster \(Invite.maxSignUps) to sign up: revoke one first"
@@ -113,8 +126,10 @@ struct InviteRoutes: FeaturePart {
 
     /// Returns the invites, except for a team's setup link, which creates an admin. Invites by disabled users are
     /// included, because they can work again when the user is enabled, unless they are revoked.
-    private func invites(to conversation: ConversationID?, for user: UserID) async throws -> [Invite] {
-        try await node.ask(InvitesRead(of: conversation, for: user)).filter { $0.grant != .admin }
+    private func invites(to conversation: ConversationID?, for user: UserID, with rights: OpenGroupRights = .membership)
+        async throws -> [Invite]
+    {
+        try await node.ask(InvitesRead(of: conversation, for: user).with(rights)).filter { $0.grant != .admin }
     }
 
     private func invites(for caller: TeamCaller) async throws -> [Invite] {
@@ -158,9 +173,12 @@ struct InviteRoutes: FeaturePart {
         }
     }
 
-    private func revoke(_ request: Request, to conversation: ConversationID?, by user: UserID) async throws -> Response
-    {
-        try await node.apply(ChangeInvitesCommand(of: conversation, by: user, .revoke(request.id("invite"))))
+    private func revoke(
+        _ request: Request, to conversation: ConversationID?, by user: UserID,
+        with rights: OpenGroupRights = .membership
+    ) async throws -> Response {
+        let command = try ChangeInvitesCommand(of: conversation, by: user, .revoke(request.id("invite")))
+        try await node.apply(Command(command).with(rights))
         return .object { $0.field("status", "revoked") }
     }
 }

@@ -18,6 +18,7 @@ package struct AccountAudit: Sendable {
         case codeFailed = "code_failed"
         case passwordChanged = "password_changed"
         case passwordReset = "password_reset"
+        case placeholderClaimed = "placeholder_claimed"
         case factorEnabled = "totp_enabled"
         case factorDisabled = "totp_disabled"
         case recoveryCodeUsed = "recovery_code_used"
@@ -27,6 +28,8 @@ package struct AccountAudit: Sendable {
         case deviceLinked = "device_linked"
         case accountDeleted = "account_deleted"
         case groupDeleted = "group_deleted"
+        /// A team's admin has changed a message in an open group, by a right that their role there does not give.
+        case moderated
     }
 
     /// The kinds of log line. Each kind has its own rate limit, so that a flood of wrong passwords cannot suppress
@@ -44,7 +47,7 @@ package struct AccountAudit: Sendable {
         details["user"] = account.map { "\($0.user)" }
         details["what"] = what.map { "\($0)" }
         let isFailure = [.loginFailed, .passwordFailed, .codeFailed, .linkFailed].contains(event)
-        write(details, in: isFailure ? .failures : .accounts)
+        write(details, in: isFailure ? .failures : event == .moderated ? .admins : .accounts)
     }
 
     /// Runs the handler of a team route, and logs the request unless it only reads.

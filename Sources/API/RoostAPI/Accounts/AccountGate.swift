@@ -19,7 +19,7 @@ package final class AccountGate: Sendable {
         package var isDeleted: Bool
         var revocations: TokenRevocations
         var signOn: SignOn
-        var isGuest: Bool
+        package var isGuest: Bool
         /// Never cached, because a list must show a conversation as soon as it is made.
         var home: CallerHome?
     }
@@ -44,7 +44,8 @@ package final class AccountGate: Sendable {
         return standing
     }
 
-    /// Like `check`, but always asks the leader. For calls whose effect would outlast a revocation, such as a new token.
+    /// Like `check`, but always asks the leader. For calls whose effect would outlast a revocation, such as a new
+    /// token.
     @discardableResult
     package func confirm(_ caller: Caller) async throws(Problem) -> AccountRecord {
         guard let account = try await node.ask(AccountRead(caller.user)) else { throw Problem(.unknownUser) }

@@ -54,6 +54,7 @@ struct AccountRoutes: FeaturePart {
             $0.field("list_people", auth.listsPeople || team != nil)
             $0.field("team", team?.nameAndLogo)
             if team?.membersInvite == true { $0.field("members_invite", true) }
+            if team?.membersErase == true { $0.field("members_erase", true) }
             $0.field("previews", node.configuration.features.previews.isEnabled)
             // A browser does not tell its scripts why a WebSocket has failed.
             if services.proxyWatch.observations.dropsUpgrade { $0.field("websockets_blocked", true) }

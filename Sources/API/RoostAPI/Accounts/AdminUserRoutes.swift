@@ -234,6 +234,7 @@ extension JSONText {
         if account.isGuest { field("guest", true) }
         if account.security.isPublic { field("public", true) }
         if account.isRemoved { field("removed", true) }
+        if account.isPlaceholder { field("joined", false) }
         if account.security.factor != nil { field("totp", true) }
         field("linked_to", ifPresent: account.signOn.linkedTo)
         field("created_at", Timestamps.rfc3339(account.createdAt))

@@ -58,6 +58,10 @@ struct PasswordRoutes: FeaturePart {
         let caller = try request.caller()
         let body = try request.json(mayBeEmpty: true)
         let cleanup: AccountCleanup = try request.accountCleanup()
+        if cleanup == .removeMessages, try await node.team()?.membersErase == false {
+            throw Problem.forbidden(
+                "this team keeps its messages, so nothing was deleted: leave out messages=remove, or ask an admin")
+        }
         let password: String? = try body.optional("password")
         if let password { _ = try await services.account(confirmedBy: password, as: "password", request) }
         let account = try await services.gate.confirm(caller)

@@ -26,8 +26,7 @@ struct AdminConversationRoutes: FeaturePart {
     /// apply.
     private func changeMembers(_ request: Request, _ id: ConversationID) async throws -> Response {
         let change = try await MembersRequest(request.json(), at: node)
-        let users = change.users.map(\.description).joined(separator: ",")
-        request.audit.set("action=\(change.action.name) users=\(users)")
+        request.audit.set(change.summary)
         try change.requireUsers(among: await node.people(change.users))
         let notMember = Problem(.forbidden, "not_member", "only members can be promoted or demoted: add them first")
         let notAllowed = Problem(

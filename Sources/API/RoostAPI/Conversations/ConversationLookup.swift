@@ -9,8 +9,10 @@ extension NodeService {
     /// Returns the HTTP response that describes a conversation as the user sees it.
     /// - Throws: 403 if the user may not see the conversation, 404 if it does not exist, or 503 if a partition is
     ///   unavailable.
-    package func answer(_ id: ConversationID, for user: UserID) async throws -> Response {
-        guard let conversation = try await ask(ConversationRead(id, for: user)) else {
+    package func answer(_ id: ConversationID, for user: UserID, with rights: OpenGroupRights = .membership) async throws
+        -> Response
+    {
+        guard let conversation = try await ask(ConversationRead(id, for: user).with(rights)) else {
             throw Problem(.noConversation(id))
         }
         return try await answer(conversation, for: user)

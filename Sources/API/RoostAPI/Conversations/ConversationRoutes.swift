@@ -3,6 +3,7 @@ internal import RoostHTTPServer
 internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
+internal import RoostSystem
 
 extension ServerFeature {
     package static let conversations = ServerFeature(
@@ -21,7 +22,9 @@ struct ConversationRoutes: FeaturePart {
             try await node.answer($0.id("id"), for: $0.caller().user)
         }
         table.get("/api/conversations/:id/members", .userOrGuest) { try await members($0, $0.id("id"), $0.caller()) }
-        table.post("/api/conversations/:id/members", .userOrGuest) { try await change($0, $0.id("id")) }
+        table.post("/api/conversations/:id/members", .userOrGuest) { request in
+            try await services.managing(request) { try await change(request, request.id("id"), with: $0) }
+        }
     }
 
     /// Each member is a row on every replica.
@@ -89,9 +92,9 @@ struct ConversationRoutes: FeaturePart {
     private func members(_ request: Request, _ id: ConversationID, _ caller: Caller) async throws -> Response {
         let limit: UInt32 = try request.query("limit", in: 1...Self.maxMembersPage) ?? Self.maxMembersPage
         let after = try request.query("after", as: UserID.self)
-        guard let members = try await node.ask(MembersRead(of: id, for: caller.user, after: after, limit: limit)) else {
-            throw Problem(.noConversation(id))
-        }
+        let read = try await MembersRead(of: id, for: caller.user, after: after, limit: limit).with(
+            services.rights(of: request))
+        guard let members = try await node.ask(read) else { throw Problem(.noConversation(id)) }
         let people = try await node.people(members.lazy.map(\.user))
         return .object {
             $0.array("members", members) { $0.member($1, people) }
@@ -99,7 +102,8 @@ struct ConversationRoutes: FeaturePart {
         }
     }
 
-    private func change(_ request: Request, _ id: ConversationID) async throws -> Response {
+    private func change(_ request: Request, _ id: ConversationID, with rights: OpenGroupRights) async throws -> Response
+    {
         let change = try await MembersRequest(request.json(), at: node)
         let caller = try request.caller(calls: Self.calls(changing: change.listed.written.count))
         if caller.isGuest, change.action != .change(.remove) || change.users != [caller.user] {
@@ -117,7 +121,8 @@ struct ConversationRoutes: FeaturePart {
         case .restrict where caller.viewer.mayBeRestricted(by: node.configuration.auth): break
         case .restrict: try change.requireUsers(among: await node.people(change.users))
         }
-        try await change.apply(in: id, by: caller.user, at: node)
+        request.audit.set(change.summary)
+        try await change.apply(in: id, by: caller.user, with: rights, at: node)
         return .object { $0.field("status", "updated") }
     }
 }

@@ -3,13 +3,18 @@ internal import RoostHTTPServer
 internal import RoostModel
 internal import RoostNode
 internal import RoostProtocol
+internal import RoostSystem
 
 /// A conversation's name, avatar, description, message lifetime and rules, and each member's own settings.
 struct ConversationSettingsRoutes: FeaturePart {
     let services: Services
 
     func add(to table: RouteTable) {
-        table.put("/api/conversations/:id", .user) { try await change($0, $0.id("id"), $0.caller()) }
+        table.put("/api/conversations/:id", .user) { request in
+            try await services.managing(request) {
+                try await change(request, request.id("id"), request.caller(), with: $0)
+            }
+        }
         table.get("/api/conversations/:id/me", .userOrGuest) {
             try await own($0.id("id"), of: $0.caller().user) { conversation in
                 .object { $0.settings(conversation.settings, in: conversation.id, hasLeft: false) }
@@ -18,7 +23,9 @@ struct ConversationSettingsRoutes: FeaturePart {
         table.put("/api/conversations/:id/me", .userOrGuest) { try await arrange($0, $0.id("id"), $0.caller()) }
     }
 
-    private func change(_ request: Request, _ id: ConversationID, _ caller: Caller) async throws -> Response {
+    private func change(_ request: Request, _ id: ConversationID, _ caller: Caller, with rights: OpenGroupRights)
+        async throws -> Response
+    {
         let body = try request.json()
         let allowed = MessageDetails.allowedTTL
         let ttl = try body.changed("ttl").map { (given: Double?) throws(Problem) -> UInt32 in
@@ -28,14 +35,16 @@ struct ConversationSettingsRoutes: FeaturePart {
             }
             return seconds
         }
-        let rules: RulesChange = try body.changedRules()
+        var rules: RulesChange = try body.changedRules()
+        rules.isClosed = try body.optional("closed")
+        request.audit.set("changed=" + body.names.sorted().joined(separator: ","))
         let command = try ChangeConversationCommand(
             id, by: caller.user, name: body.changedName(), avatar: body.changed("avatar"),
             description: body.changedDescription(), ttl: ttl, rules: rules == RulesChange() ? nil : rules)
         try await node.changing(avatar: command.avatar, of: .conversation(id), by: caller.user) {
-            try await node.apply(command)
+            try await node.apply(Command(command).with(rights))
         }
-        return try await node.answer(id, for: caller.user)
+        return try await node.answer(id, for: caller.user, with: rights)
     }
 
     private func arrange(_ request: Request, _ id: ConversationID, _ caller: Caller) async throws -> Response {

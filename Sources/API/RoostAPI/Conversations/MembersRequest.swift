@@ -26,6 +26,8 @@ package struct MembersRequest {
     private let until: Int64
 
     package var users: [UserID] { listed.users }
+    /// A description of the request for the audit log.
+    var summary: String { "action=\(action.name) users=" + users.map(\.description).joined(separator: ",") }
 
     package init(_ body: JSONBody, at node: any NodeService) async throws {
         let written: [String] = try body.required("user_ids")
@@ -53,10 +55,12 @@ package struct MembersRequest {
 
     /// Applies the action to the listed users. The method can be repeated after a failure.
     package func apply(
-        in conversation: ConversationID, by actor: UserID, at node: any NodeService,
+        in conversation: ConversationID, by actor: UserID, with rights: OpenGroupRights = .membership,
+        at node: any NodeService,
         explaining: [Rejection: Problem] = [:]
     ) async throws {
         var change = ChangeMembersCommand(conversation: conversation, actor: actor, users: users, action: .remove)
+        change.rights = rights
         switch action {
         case .change(let action):
             change.action = action
@@ -67,9 +71,9 @@ package struct MembersRequest {
                 let unfit = try await unfitHeirs(after: change, at: node)
                 if !unfit.isEmpty { try await node.apply(change.passingOver(unfit)) }
             }
-            try await node.apply(
-                RestrictCommand(conversation: conversation, actor: actor, users: users, restriction, until: until),
-                explaining: explaining)
+            let command = RestrictCommand(
+                conversation: conversation, actor: actor, users: users, restriction, until: until)
+            try await node.apply(Command(command).with(rights), explaining: explaining)
             if restriction == .ban { try await node.withdrawVotes(of: users, in: conversation) }
         }
     }

@@ -28,6 +28,12 @@ extension Request {
         try await footprintAndLevel(at: node).footprint
     }
 
+    /// Returns all partitions, and charges the caller's rate limit for reading from them.
+    func allPartitions(at node: any NodeService) throws(Problem) -> [PartitionID] {
+        _ = try caller(calls: node.callsOfAll)
+        return PartitionSet(count: node.configuration.partitions).all
+    }
+
     /// Does the same as `footprint(at:)`, and also returns the account's notification level, which comes with the same
     /// read.
     func footprintAndLevel(at node: any NodeService) async throws(Problem)

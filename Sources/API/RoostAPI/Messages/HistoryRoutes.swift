@@ -54,7 +54,8 @@ struct HistoryRoutes: FeaturePart {
         for seq in Set(seqs).sorted(by: >) {
             try Task.checkCancellation()
             messages += try await node.ask(
-                HistoryRead(of: id, for: caller.user, before: seq + 1, after: seq - 1, limit: 1))
+                HistoryRead(of: id, for: caller.user, before: seq + 1, after: seq - 1, limit: 1).with(
+                    caller.viewer.rights))
         }
         return await .page(messages)
     }
@@ -87,7 +88,8 @@ struct HistoryRoutes: FeaturePart {
         func read(before: UInt64?, after: UInt64?, skip: UInt32 = 0, limit: UInt32) async throws -> [Message] {
             let read: HistoryRead = HistoryRead(
                 of: id, for: caller.user, before: before, after: after, skip: skip, limit: limit,
-                selection: only?.selection)
+                selection: only?.selection
+            ).with(caller.viewer.rights)
             if only == .mentions { return try await node.ask(MentionsRead(read, line: filter?.line, blocked: blocked)) }
             if only == .pinChanges { return try await node.ask(PinChangesRead(read)) }
             if let filter { return try await filter.page(read, at: node) }

@@ -19,7 +19,8 @@ struct PollRoutes: FeaturePart {
     private func votes(_ request: Request) async throws -> Response {
         let read = try VotesRead(
             of: request.seq("seq"), in: request.id("id"), for: request.caller().user,
-            after: request.query("cursor", as: UserID.self))
+            after: request.query("cursor", as: UserID.self)
+        ).with(request.caller().viewer.rights)
         let votes: [UserVotes] = try await node.ask(
             read, explaining: [.invalid: .invalid("seq: this message is not a poll")])
         let people = try await node.people(votes.lazy.map(\.user))

@@ -1,6 +1,7 @@
 internal import RoostChat
 internal import RoostHTTPServer
 internal import RoostModel
+internal import RoostNode
 internal import RoostProtocol
 
 extension ServerFeature {
@@ -18,7 +19,7 @@ struct ReactionRoutes: FeaturePart {
     }
 
     private func reactions(_ seq: UInt64, _ id: ConversationID, _ caller: Caller) async throws -> Response {
-        let reactions = try await node.ask(ReactionsRead(to: seq, in: id, for: caller.user))
+        let reactions = try await node.ask(ReactionsRead(to: seq, in: id, for: caller.user).with(caller.viewer.rights))
         let people = try await node.people(reactions.lazy.map(\.user))
         return .object {
             $0.objects("reactions", reactions) { json, set in

@@ -54,6 +54,7 @@ extension Problem {
         case .inviteEnded: self.init(.notFound, "unknown_invite", "the invite has expired or is used up")
         case .banned: self.init(.forbidden, "not_allowed", "a banned user cannot be added: unban them first")
         case .silenced: self.init(.forbidden, "not_allowed", "you are silenced in this conversation")
+        case .closed: self.init(.forbidden, "not_allowed", rejection.toldToDevice.detail)
         case .blocked: self.init(.forbidden, "not_allowed", "you have blocked this user")
         case .textChanged: self.init(.conflict, "conflict", "the message has been edited meanwhile")
         case .ended: self.init(.forbidden, "not_allowed", "this has ended")

@@ -11,7 +11,7 @@ extension ServerFeature {
     package static let search = ServerFeature(parts: [SearchRoutes.self], readKeys: SearchRoutes.readKeys)
 }
 
-/// `/search`: one's own messages by their words.
+/// `/search`: the messages that one may read, by their words.
 package struct SearchRoutes: FeaturePart {
     /// Unicode scalars of a query.
     private static let maxLength = 256
@@ -40,12 +40,18 @@ package struct SearchRoutes: FeaturePart {
             before: try min(request.query("cursor", in: 1...Int64.max) ?? .max, time("before", in: request) ?? .max),
             limit: limit)
         read.filter = filter
+        let scope = request.query("scope") ?? "own"
+        guard scope == "own" || scope == "open" else { throw Problem.invalid("scope must be own or open") }
+        if scope == "open" || read.conversation != nil { read.rights = caller.viewer.rights }
+        let coversOpenGroups = read.conversation == nil && read.rights != .membership
         let blocked: [UserID] =
             filter?.mentioned == nil ? [] : try await node.ask(AccountRead(caller.user))?.blocked ?? []
-        let footprint = try await request.footprint(at: node)
+        let footprint = try await coversOpenGroups ? request.allPartitions(at: node) : request.footprint(at: node)
         let named = read.request.partition(count: node.configuration.partitions)
         let pages = await node.gather(from: named.map { [$0] } ?? footprint) { [read] _ in read }
-        let isIncomplete = try request.isIncomplete(pages.failure)
+        // Until all nodes are upgraded, only the user's own conversations are searched.
+        let lacksOpenGroups = coversOpenGroups ? await !node.isUpgraded() : false
+        let isIncomplete = try request.isIncomplete(pages.failure ?? (lacksOpenGroups ? .unavailable : nil))
         let page = SearchPage.joining(pages.value.map(\.answer), limit: Int(limit))
         return .object {
             $0.objects("messages", page.messages.filter { !blocked.contains($0.sender) }) { json, message in
@@ -64,7 +70,7 @@ package struct SearchRoutes: FeaturePart {
         guard node.configuration.searches else {
             throw Problem(.notFound, "search_off", "this cluster does not index messages")
         }
-        let pattern = SearchPattern(text.unicodeScalars.count <= Self.maxLength ? text : "")
+        let pattern = SearchPattern(text.unicodeScalars.count <= Self.maxLength ? text : "", asWritten: true)
         guard (1...Self.maxWords).contains(pattern.termCount) || text.isEmpty && mayBeEmpty else {
             throw Problem.invalid(
                 "\(name) must have 1 to \(Self.maxWords) words in at most \(Self.maxLength) characters")

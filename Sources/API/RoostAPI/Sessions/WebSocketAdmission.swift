@@ -14,6 +14,7 @@ internal import RoostSystem
 final class WebSocketAdmission: HTTPService {
     static let path = "/api/ws/"
 
+    private let services: Services
     private let node: any NodeService
     private let authenticator: Authenticator
     private let gate: AccountGate
@@ -25,6 +26,7 @@ final class WebSocketAdmission: HTTPService {
 
     init(_ services: Services) {
         (node, authenticator, core, logger) = (services.node, services.authenticator, services.core, services.logger)
+        self.services = services
         gate = services.gate
         pace = FramePace(
             messages: node.configuration.limits.messagesPerSecondUser,
@@ -127,6 +129,11 @@ final class WebSocketAdmission: HTTPService {
             checkToken: check(for: caller.user, device))
         session.describe = describe(for: caller.user)
         session.overview = overview(for: caller.viewer)
+        if caller.mayActForTeam {
+            session.retryAsTeamAdmin = { [self, address = call.address] change, answer in
+                onLoop({ [services] in await services.retryAsTeamAdmin(change, from: address) }, then: answer)
+            }
+        }
         if let text = query["backlog"] {
             guard let count = UInt64(text), features.contains(.state) else {
                 throw .invalid("backlog must be a number of events, and needs features=state")

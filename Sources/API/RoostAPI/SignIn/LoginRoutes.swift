@@ -37,6 +37,10 @@ struct LoginRoutes: FeaturePart {
             account = try await node.account(behind: lower)
             if account != nil { identity.username = identity.username.lowercased() }
         }
+        if let code: String = try request.json().optional("reset_code") {
+            try await services.claimPlaceholder(by: code, for: identity, having: account, from: request.address)
+            if account == nil { account = try await node.account(behind: user) }
+        }
         let isNewcomer = account == nil
         if isNewcomer {
             try await node.createAccount(for: identity, of: outcome.issuer, offering: request.offeredInvite)

@@ -89,9 +89,10 @@ struct TeamPeopleRoutes: FeaturePart {
 extension JSONText {
     fileprivate mutating func teamFields(of account: AccountRecord, at time: Int64) {
         Person(account).current(at: time).writeFields(to: &self)
-        // `Person` writes `guest` and `disabled` only when they are true, but this response always has both.
+        // `Person` leaves out the usual values of `guest`, `disabled` and `joined`, but this response always has them.
         if !account.isGuest { field("guest", false) }
         if !account.disabled { field("disabled", false) }
+        if !Person(account).isPlaceholder { field("joined", !account.isPlaceholder) }
         if account.isRemoved { field("removed", true) }
         field("role", account.role.name)
         field("totp", account.security.factor != nil)

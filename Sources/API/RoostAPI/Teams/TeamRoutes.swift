@@ -87,6 +87,7 @@ struct TeamRoutes: FeaturePart {
             $0.field("registration", node.configuration.auth.isRegistrationOpen(with: team) ? "open" : "closed")
             if !node.configuration.auth.isRegistrationOpen { $0.field("registration_locked", true) }
             $0.field("members_invite", team.membersInvite)
+            $0.field("members_erase", team.membersErase)
             $0.field("default_groups", groups)
             $0.objects("lapsed_default_groups", lapsed.compactMap(\.self).filter { $0.memberCount > 0 }) {
                 $0.field("id", $1.id)
@@ -105,12 +106,15 @@ struct TeamRoutes: FeaturePart {
         change.isRegistrationOpen = try isOpen(in: body)
         change.membersInvite = try body.optional("members_invite")
         change.requiresFactor = try body.optional("require_totp")
-        // An unchanged value is left out of the command, because a command that sets this field works only once all
-        // nodes are upgraded.
+        // An unchanged value is left out of the command, because a command that sets one of the next two fields works
+        // only once all nodes are upgraded.
         if let needsInvite: Bool = try body.optional("sign_on_needs_invite"),
             needsInvite != caller.team.signOnNeedsInvite
         {
             change.signOnNeedsInvite = needsInvite
+        }
+        if let mayErase: Bool = try body.optional("members_erase"), mayErase != caller.team.membersErase {
+            change.membersErase = mayErase
         }
         if let written: [String] = try body.optional("default_groups") {
             let wanted: [ConversationID] = try ids(written, "default_groups", atMost: Invite.maxGroups)
@@ -164,7 +168,7 @@ extension ChangeTeamCommand {
         let parts: [String?] = [
             isRegistrationOpen.map { $0 ? "registration=open" : "registration=closed" },
             membersInvite.map { "members_invite=\($0)" }, requiresFactor.map { "require_totp=\($0)" },
-            signOnNeedsInvite.map { "sign_on_needs_invite=\($0)" },
+            signOnNeedsInvite.map { "sign_on_needs_invite=\($0)" }, membersErase.map { "members_erase=\($0)" },
             defaultGroups.map { "default_groups=" + $0.map(\.id.description).joined(separator: ",") },
             logo.map { _ in "logo" }, name.map { "name=\($0)" },
         ]

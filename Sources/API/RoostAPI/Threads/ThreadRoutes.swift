@@ -21,7 +21,9 @@ struct ThreadRoutes: FeaturePart {
     func add(to table: RouteTable) {
         table.get("/api/threads", .userOrGuest) { try await list($0) }
         table.post("/api/threads/read", .userOrGuest) { try await markAllRead($0) }
-        table.get("/api/conversations/:id/threads/:seq", .userOrGuest) { try await thread(root(in: $0)) }
+        table.get("/api/conversations/:id/threads/:seq", .userOrGuest) {
+            try await thread(root(in: $0).with($0.caller().viewer.rights))
+        }
         table.put("/api/conversations/:id/threads/:seq/me", .userOrGuest) { try await follow($0) }
     }
 

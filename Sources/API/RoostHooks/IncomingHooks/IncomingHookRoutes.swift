@@ -21,23 +21,32 @@ struct IncomingHookRoutes: FeaturePart {
     func add(to table: RouteTable) {
         let path = "/conversations/:id/incoming-hooks"
         let admin = ChangeMembersCommand.theOperator
-        table.post("/api" + path, .user) { try await create(in: $0.id("id"), by: $0.caller().user, $0) }
-        table.get("/api" + path, .user) {
-            try await list(node.ask(IncomingHooksRead(of: $0.id("id"), for: $0.caller().user)))
+        table.post("/api" + path, .user) { request in
+            try await services.managing(request) {
+                try await create(in: request.id("id"), by: request.caller().user, with: $0, request)
+            }
         }
-        table.delete("/api\(path)/:hook", .user) { try await end($0, by: $0.caller().user) }
+        table.get("/api" + path, .user) {
+            try await list(
+                node.ask(IncomingHooksRead(of: $0.id("id"), for: $0.caller().user).with(services.rights(of: $0))))
+        }
+        table.delete("/api\(path)/:hook", .user) { request in
+            try await services.managing(request) { try await end(request, by: request.caller().user, with: $0) }
+        }
         table.get("/admin/incoming-hooks", .admin) { _ in
             try await list(Array(node.askAll { _ in IncomingHooksRead(of: nil, for: admin) }.joined()))
         }
         table.delete("/admin\(path)/:hook", .admin) { try await end($0, by: admin) }
     }
 
-    private func create(in conversation: ConversationID, by user: UserID, _ request: Request) async throws -> Response {
+    private func create(
+        in conversation: ConversationID, by user: UserID, with rights: OpenGroupRights, _ request: Request
+    ) async throws -> Response {
         let body = try request.json()
         let name: String = try DisplayName.required(DisplayName.cleaned(body.required("name")))
         let codes = try await RepeatableCode(
             for: body, to: conversation, wanted: ["hook", user.description, name], at: node)
-        let hooks = try await node.ask(IncomingHooksRead(of: conversation, for: user))
+        let hooks = try await node.ask(IncomingHooksRead(of: conversation, for: user).with(rights))
         let creator = try await node.people([user])[user]
         func response(_ hook: IncomingHook, _ code: InviteCode) -> Response {
             .object {
@@ -65,7 +74,7 @@ struct IncomingHookRoutes: FeaturePart {
         if created == nil, try await node.ask(AccountRead(bot))?.disabled == true {
             throw Problem(.conflict, "id_reused", "the hook of this request_id has been revoked: choose a new one")
         }
-        try await node.apply(hook)
+        try await node.apply(Command(hook).with(rights))
         return response(hook, code)
     }
 
@@ -97,18 +106,22 @@ struct IncomingHookRoutes: FeaturePart {
         }
     }
 
-    private func end(_ request: Request, by user: UserID) async throws -> Response {
+    private func end(_ request: Request, by user: UserID, with rights: OpenGroupRights = .membership) async throws
+        -> Response
+    {
         let id: InviteID = try request.id("hook")
         let conversation: ConversationID = try request.id("id")
         // The hook's bot account is disabled first, because ending the hook makes the members' sessions look up that
         // account.
-        if (try? await node.ask(IncomingHooksRead(of: conversation, for: user)))?.contains(where: { $0.id == id })
+        if (try? await node.ask(IncomingHooksRead(of: conversation, for: user).with(rights)))?.contains(where: {
+            $0.id == id
+        })
             == true
         {
             await node.disableAccount(ofRevoked: id)
         }
         try await node.apply(
-            EndHookCommand(id, in: conversation, by: user),
+            Command(EndHookCommand(id, in: conversation, by: user)).with(rights),
             explaining: [.unknownKey: Problem(.notFound, "unknown_hook", "this conversation has no such hook")])
         return .object { $0.field("status", "deleted") }
     }

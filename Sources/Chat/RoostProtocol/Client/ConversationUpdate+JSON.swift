@@ -14,6 +14,7 @@ extension ConversationUpdate {
             case .visibility: json.field(field.rawValue, rules.visibility.name)
             case .history: json.field(field.rawValue, rules.history.name)
             case .slowSeconds: json.field(field.rawValue, rules.slowSeconds)
+            case .closed: json.field(field.rawValue, rules.isClosed)
             }
         }
     }
@@ -23,7 +24,7 @@ extension ConversationUpdate {
         let changed: [String] = try json.required("changed")
         let rules = try ConversationRules(
             visibility: json.optional("visibility") ?? .private, history: json.optional("history") ?? .joined,
-            slowSeconds: json.optional("slow_seconds") ?? 0)
+            slowSeconds: json.optional("slow_seconds") ?? 0, isClosed: json.optional("closed") ?? false)
         self.init(
             changed: changed.compactMap(Field.init), ttl: (try? json.optional("ttl")) ?? 0, rules: rules,
             isReplaced: try json.optional("replaced") ?? false)

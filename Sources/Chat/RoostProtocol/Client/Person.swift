@@ -13,6 +13,8 @@ package struct Person: Sendable, Equatable {
     /// Whether the account is disabled, so that the user cannot sign in. It is false for a deleted account.
     package var isDisabled: Bool = false
     package var isGuest: Bool = false
+    /// Whether an import has made the account for somebody who has not joined yet.
+    package var isPlaceholder: Bool = false
     /// Whether customers may find the user. Only nodes need this, so it is not part of the JSON.
     package var isPublic: Bool = false
     /// A number that rises with each change of what clients are shown.
@@ -43,6 +45,7 @@ extension Person: JSONRecord {
         if let about { json.field("about", about) }
         if isBot { json.field("bot", true) }
         if isGuest { json.field("guest", true) }
+        if isPlaceholder { json.field("joined", false) }
         json.field("status", ifPresent: status)
         if isDisabled { json.field("disabled", true) }
         if isDeleted { json.field("deleted", true) }

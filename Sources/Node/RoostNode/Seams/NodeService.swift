@@ -14,7 +14,8 @@ package protocol NodeService: Sendable {
     func propose(_ command: Command) async -> CommandResult
     /// Applies the sender's rate limits and the screening to a message that will be sent later.
     func admit(_ send: SendCommand) async -> Result<SendCommand, Rejection>
-    /// Proposes in this order without waiting in between, and without screening. After a failure, the order may be lost.
+    /// Proposes in this order without waiting in between, and without screening. After a failure, the order may be
+    /// lost.
     func propose(atOnce commands: [Command], to partition: PartitionID) async -> [CommandResult]
     /// Reads from the partition's leader after it has proven its leadership. Pass nil if the request determines the
     /// partition. Callers normally use the typed `read` and `readAll` below.
@@ -27,8 +28,8 @@ package protocol NodeService: Sendable {
     func readHome<Read: HomeRead>(
         _ read: Read, _ patience: Patience
     ) async -> Result<HomeAnswer<Read.Answer>, Rejection>
-    /// The account as the remaining replicas have it, while its partition has no leader. Nil if any node has a sign that
-    /// a revocation is missing from it.
+    /// The account as the remaining replicas have it, while its partition has no leader. Nil if any node has a sign
+    /// that a revocation is missing from it.
     func lastKnownAccount(of user: UserID) async -> AccountRecord?
     /// The state of an entry on a node's replica. Nil if the node has no replica or does not answer in time.
     func replicaStatus(of partition: PartitionID, index: UInt64, at node: NodeID) async -> ReplicaStatus?
@@ -161,6 +162,9 @@ package struct SessionRequest: Sendable {
     package var describe: ConversationDescriber?
     /// Nil if the session gets no `overview` frame.
     package var overview: Overview.Writer?
+    /// Proposes a refused change of a message again if the user is an admin of the team, and otherwise calls back with
+    /// nil. It calls back on the core executor.
+    package var retryAsTeamAdmin: (@Sendable (SendCommand, @escaping @Sendable (CommandResult?) -> Void) -> Void)?
     package init(
         user: UserID, device: DeviceID, start: Start, speaksRoostV1: Bool, clientAcks: Bool,
         features: SessionFeatures = [], tokenExpires: Double, tokenIssued: Double? = nil, token: TokenStamp? = nil,

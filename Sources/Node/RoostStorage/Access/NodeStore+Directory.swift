@@ -4,7 +4,9 @@ package import RoostCore
 internal import RoostModel
 
 extension TableStore {
-    package func listings(partition: PartitionID, named text: String, after: DirectoryPlace?, limit: Int)
+    package func listings(
+        partition: PartitionID, named text: String, isClosed: Bool, after: DirectoryPlace?, limit: Int
+    )
         throws(StoreError) -> [Listing]
     {
         let sql = Listing.table.select(
@@ -18,7 +20,9 @@ extension TableStore {
                 try row.check(Listing.table, of: partition)
                 var listing = try Listing(columns: row)
                 guard search.matches(listing.name ?? "") else { continue }
-                listing.description = try reader.description(of: listing.id)
+                listing.isClosed = try reader.row(RulesRow.self, of: listing.id)?.rules.isClosed == true
+                guard listing.isClosed == isClosed else { continue }
+                listing.description = try reader.row(DescriptionRow.self, of: listing.id)?.text
                 found.append(listing)
             }
             return found
@@ -27,11 +31,11 @@ extension TableStore {
 }
 
 extension StateReader {
-    fileprivate func description(of id: ConversationID) throws -> String? {
+    fileprivate func row<Kind: GroupRow>(_ kind: Kind.Type, of id: ConversationID) throws -> Kind? {
         guard let key = try ConversationKeys.select(ConversationKey(partition: partition, id: id), db) else {
             return nil
         }
-        let rows = try db.rows(DescriptionRow.table.lookup, key)
-        return try all(DescriptionRow.table, rows) { try DescriptionRow(columns: $0, in: id).text }.first
+        let rows = try db.rows(Kind.table.lookup, key)
+        return try all(Kind.table, rows) { try Kind(columns: $0, in: id) }.first
     }
 }

@@ -245,6 +245,16 @@ struct ConversationIndex {
         return Array(seqs.prefix(limit))
     }
 
+    /// Returns a filter of all words of a short conversation. A long one has digests instead.
+    func filter() throws -> WordFilter {
+        let place = try place()
+        guard place.filed == 0 else { return .everything }
+        var filter = WordFilter(forBytes: place.looseBytes)
+        let rows = try rows(above: 0, through: .max)
+        while let row = try rows.next() { row.forEachEntry { filter.insert($0.words) } }
+        return filter
+    }
+
     private func has(_ place: WordDigest.Place, _ block: Block) throws -> Bool {
         try db.firstInteger(
             "SELECT instr(prints, ?) FROM digests WHERE conversation = ? AND shard = ? AND last = ?", place.print, key,

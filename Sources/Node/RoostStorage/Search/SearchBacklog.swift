@@ -23,10 +23,15 @@ struct SearchBacklog: Sendable {
 
     var awaitsSweep: Bool { needsSweep && sweep.isEmpty }
 
+    /// Returns whether the index may be behind in this conversation.
+    func contains(_ key: Int64) -> Bool {
+        tails.contains(key) || needsSweep || sweep.contains(key) || changed.contains(key)
+    }
+
     /// Returns whether the index may be behind in this conversation, and forgets its tail. If the result is true, the
     /// caller must index the conversation.
     mutating func take(_ key: Int64) -> Bool {
-        tails.remove(key) != nil || needsSweep || sweep.contains(key) || changed.contains(key)
+        tails.remove(key) != nil || contains(key)
     }
 
     mutating func add(events: [(key: Int64, seq: UInt64)]) {

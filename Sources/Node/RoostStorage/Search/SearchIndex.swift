@@ -12,12 +12,16 @@ final class SearchIndex: Sendable {
     private static let format = 4
     private static let name = "search.db"
     private static let pagesAStep = 256
+    /// The most memory for `filters`. The conversations beyond it are searched without a filter.
+    private static let maxFilterBytes = 16 << 20
 
     let backlog = Mutex(SearchBacklog())
     /// Held during an update: searches and the background both make them.
     let updating = Mutex(())
     private let directory: String?
     private let opened = Mutex<DatabaseQueue?>(nil)
+    /// The filters of the conversations that have not changed since a search of all open groups, by their keys.
+    private let filters = Mutex<(byKey: [Int64: WordFilter], bytes: Int)>(([:], 0))
     /// The files may hold words that were removed, also by an earlier process.
     private let hasRemoved = Atomic(true)
 
@@ -28,6 +32,19 @@ final class SearchIndex: Sendable {
         try use { try body(ConversationIndex(db: $0, key: key)) }
     }
 
+    /// Returns the filter of a conversation's indexed words. The caller must hold `updating`.
+    func filter(of key: Int64) throws(StoreError) -> WordFilter {
+        let (known, bytes) = filters.withLock { ($0.byKey[key], $0.bytes) }
+        if let known { return known }
+        guard bytes < Self.maxFilterBytes else { return .everything }
+        let filter = try read(key) { try $0.filter() }
+        filters.withLock {
+            $0.byKey[key] = filter
+            $0.bytes += filter.bytes
+        }
+        return filter
+    }
+
     /// The highest key of a conversation in the index.
     func lastKey() throws(StoreError) -> Int64 {
         try use { try $0.firstInteger("SELECT max(conversation) FROM places") ?? 0 }
@@ -35,6 +52,9 @@ final class SearchIndex: Sendable {
 
     func write(_ updates: [ConversationIndex.Update]) throws(StoreError) {
         guard !updates.isEmpty else { return }
+        filters.withLock { filters in
+            for update in updates { filters.bytes -= filters.byKey.removeValue(forKey: update.key)?.bytes ?? 0 }
+        }
         try use { db in
             try Transaction(db, writing: true).run(in: db) {
                 for update in updates {
@@ -70,6 +90,7 @@ final class SearchIndex: Sendable {
     func drop() {
         close()
         deleteFiles()
+        filters.withLock { $0 = ([:], 0) }
         backlog.withLock { $0.addAll() }
     }
 

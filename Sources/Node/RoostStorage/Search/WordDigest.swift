@@ -23,15 +23,21 @@ struct WordDigest {
     private static func step(_ hash: UInt32, _ byte: UInt8) -> UInt32 { (hash ^ UInt32(byte)) &* 0x0100_0193 }
     private static func bit(_ hash: UInt32) -> Int { Int((hash &* 0x9e37_79b1) >> 11) }
 
-    static func place(of beginning: String) -> Place {
-        var length = min(beginning.utf8.count, 31)
+    /// Returns the hash of the longest stored prefix of a text's first word.
+    static func hash(of beginning: String) -> UInt32 {
+        let word = beginning.utf8.prefix { $0 != UInt8(ascii: " ") }
+        var length = min(word.count, 31)
         while length > 0, lengths >> length & 1 == 0 { length -= 1 }
-        let bit = Self.bit(beginning.utf8.prefix(length).reduce(seed, step))
+        return word.prefix(length).reduce(seed, step)
+    }
+
+    static func place(of beginning: String) -> Place {
+        let bit = Self.bit(hash(of: beginning))
         return (bit >> 16, ByteBuffer(integer: UInt16(truncatingIfNeeded: bit)))
     }
 
-    /// Adds the prefixes of some words. In `words`, each word is preceded by a space.
-    mutating func insert(_ words: UnsafeRawBufferPointer) {
+    /// Calls `body` with the hash of each stored prefix of some words. In `words`, each word is preceded by a space.
+    static func forEachHash(in words: UnsafeRawBufferPointer, _ body: (UInt32) -> Void) {
         let lengths = Self.lengths
         var hash = Self.seed
         var ahead = lengths
@@ -42,10 +48,16 @@ struct WordDigest {
             } else if ahead > 1 {
                 hash = Self.step(hash, byte)
                 ahead >>= 1
-                guard ahead & 1 == 1 else { continue }
-                let bit = Self.bit(hash)
-                bits[bit >> 6] |= 1 &<< UInt64(truncatingIfNeeded: bit)
+                if ahead & 1 == 1 { body(hash) }
             }
+        }
+    }
+
+    /// Adds the prefixes of some words.
+    mutating func insert(_ words: UnsafeRawBufferPointer) {
+        Self.forEachHash(in: words) {
+            let bit = Self.bit($0)
+            bits[bit >> 6] |= 1 &<< UInt64(truncatingIfNeeded: bit)
         }
     }
 

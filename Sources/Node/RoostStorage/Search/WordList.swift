@@ -15,7 +15,10 @@ struct WordList {
             func contains(_ part: ContiguousArray<CChar>) -> Bool {
                 part.withUnsafeBufferPointer { $0.baseAddress.flatMap { strstr(text, $0) } != nil }
             }
-            return patterns.allSatisfy { $0.core.map(contains) ?? true && $0.beginnings.contains(where: contains) }
+            return patterns.allSatisfy { pattern in
+                pattern.core.map(contains) ?? true && pattern.beginnings.contains(where: contains)
+                    || pattern.ending.map { words.suffix($0.count).elementsEqual($0) } == true
+            }
         }
     }
 
@@ -25,8 +28,12 @@ struct WordList {
         fileprivate let beginnings: [ContiguousArray<CChar>]
         /// The part that all forms share, if there are several. One search for this part rules out most entries.
         fileprivate let core: ContiguousArray<CChar>?
+        /// A single form that ends with a space matches only whole words. These are its bytes at the end of a message,
+        /// where no space follows.
+        fileprivate let ending: [UInt8]?
 
         init(_ forms: WordForms) {
+            ending = forms.core.utf8.last == UInt8(ascii: " ") ? Array((" " + forms.core).utf8.dropLast()) : nil
             beginnings = forms.beginnings.map { (" " + $0).utf8CString }
             core = beginnings.count > 1 ? forms.core.utf8CString : nil
         }

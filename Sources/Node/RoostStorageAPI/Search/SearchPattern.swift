@@ -6,7 +6,8 @@ import RoostProtocol
 ///
 /// A term is either a word or a run of *glyphs*, which are symbols or the characters of scripts without spaces. A word
 /// matches the beginning of a word in the message, also after the *clitics* (articles, conjunctions and prepositions)
-/// that Arabic and Hebrew join to a word. A run of glyphs matches anywhere, but only whole and in order.
+/// that Arabic and Hebrew join to a word. A run of glyphs matches anywhere, but only whole and in order. A search of
+/// messages may also have a `SearchPhrase`, whose terms must occur together and as they are written.
 package struct SearchPattern: Sendable {
     package typealias Word = SearchWords.Word
 
@@ -21,11 +22,21 @@ package struct SearchPattern: Sendable {
     /// For each term, the forms in which its first word may occur.
     private var forms: [WordForms] = []
 
-    package init(_ text: String) {
+    private var phrases: [SearchPhrase] = []
+    /// The indexes of the terms that are in no phrase.
+    private var looseTerms: [Int] = []
+
+    /// - Parameter asWritten: whether quotation marks and signs make phrases. Otherwise they only separate words.
+    package init(_ text: String, asWritten: Bool = false) {
         for word in SearchWords.of(text) {
             if word.isJoined { terms[terms.count - 1].append(word) } else { terms.append([word]) }
         }
         forms = terms.map { WordForms($0[0].folded) }
+        looseTerms = Array(terms.indices)
+        guard asWritten, case let (phrases, rest) = SearchPhrase.split(text), !phrases.isEmpty else { return }
+        let loose = Set(SearchPattern(rest).terms.map { $0.map(\.folded) })
+        self.phrases = phrases
+        looseTerms = terms.indices.filter { [terms] in loose.contains(terms[$0].map(\.folded)) }
     }
 
     package var termCount: Int { Set(terms.map { $0.map(\.folded) }).count }
@@ -37,9 +48,10 @@ package struct SearchPattern: Sendable {
         // The last glyph of a run needs no token of its own, because the pair before it contains that glyph.
         let all = Set(terms.flatMap { SearchWords.tokens(of: $0).prefix(max(1, $0.count - 1)) })
         // The longest tokens come first, because they are likely to be the rarest.
-        return all.sorted { ($1.utf8.count, $0) < ($0.utf8.count, $1) }.prefix(Self.maxTokens).map {
+        let tokens = all.sorted { ($1.utf8.count, $0) < ($0.utf8.count, $1) }.prefix(Self.maxTokens).map {
             WordForms(String($0.unicodeScalars.prefix(SearchWords.maxToken - WordForms.maxClitics)))
         }
+        return tokens + phrases.compactMap(\.indexed).prefix(Self.maxTokens)
     }
 
     /// Returns the searchable texts of a message: its content, the names of its files, and the options of its poll.
@@ -50,8 +62,14 @@ package struct SearchPattern: Sendable {
     }
 
     package func matches(_ texts: [String]) -> Bool {
-        let words = texts.flatMap(SearchWords.of)
-        return terms.indices.allSatisfy { number in words.indices.contains { occurs(term: number, in: words, at: $0) } }
+        let parts = texts.map(SearchWords.of)
+        let words = Array(parts.joined())
+        return looseTerms.allSatisfy { number in words.indices.contains { occurs(term: number, in: words, at: $0) } }
+            && phrases.allSatisfy { phrase in
+                zip(texts, parts).contains { text, words in
+                    words.indices.contains { phrase.range(in: text, words, at: $0) != nil }
+                }
+            }
     }
 
     private func occurs(term number: Int, in words: [Word], at start: Int) -> Bool {
@@ -84,9 +102,10 @@ package struct SearchPattern: Sendable {
     func excerpt(of text: String) -> [String]? {
         let words = SearchWords.of(text)
         let ranges = words.indices.lazy.flatMap { start in
-            terms.indices.filter { occurs(term: $0, in: words, at: start) }.map {
-                range(ofTerm: $0, words[start...], in: text)
-            }
+            phrases.compactMap { $0.range(in: text, words, at: start) }
+                + looseTerms.filter { occurs(term: $0, in: words, at: start) }.map {
+                    range(ofTerm: $0, words[start...], in: text)
+                }
         }
         let beginning: String.Index? = terms.isEmpty && !text.isEmpty ? text.startIndex : nil
         guard let first = ranges.first(where: { _ in true })?.lowerBound ?? beginning else { return nil }

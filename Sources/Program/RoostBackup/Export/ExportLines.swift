@@ -46,6 +46,8 @@ struct UserLine: ExportLine, Equatable {
     var `public`: Bool?
     var selfRegistered: Bool?
     var removed: Bool?
+    var standsFor: String?
+    var joined: Bool?
     var wasAdmin: Bool?
     var invitesEndedAt: Double?
     var totp: FactorItem?
@@ -72,6 +74,8 @@ struct UserLine: ExportLine, Equatable {
         if account.security.isPublic { self.public = true }
         if account.security.isSelfRegistered { selfRegistered = true }
         if account.isRemoved { removed = true }
+        standsFor = account.security.origin?.person
+        if account.security.origin?.isUnclaimed == true { joined = false }
         if account.security.wasAdmin { wasAdmin = true }
         invitesEndedAt = account.security.invitesEndedAt.map(Self.seconds)
         if withPassword {
@@ -131,6 +135,11 @@ struct UserLine: ExportLine, Equatable {
         account.security.isPublic = self.public == true
         account.security.isSelfRegistered = selfRegistered == true
         account.security.wasAdmin = wasAdmin == true
+        try require(standsFor?.utf8.count ?? 0 <= 512, "stands_for is too long")
+        try require(joined != false || standsFor != nil, "joined can be false only with stands_for")
+        account.security.origin = standsFor.map {
+            ImportOrigin(person: $0, isUnclaimed: joined == false && !account.hasLogin)
+        }
         if removed == true {
             try require(account.disabled, "disabled must be true for a removed user")
             account.security.removal = TeamRemoval(of: user, by: nil, keepsHooks: true)
@@ -157,6 +166,7 @@ struct ConversationLine: ExportLine {
     var history: String?
     var slowSeconds: UInt32?
     var membersAdd: Bool?
+    var closed: Bool?
     /// Without it, an import makes the first member the owner if no other is.
     var ownerless: Bool?
     var invites: [InviteLine]?

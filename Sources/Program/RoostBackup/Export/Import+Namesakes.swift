@@ -118,8 +118,3 @@ extension Import {
         return true
     }
 }
-
-extension AccountRecord {
-    /// Whether the account has a password, or is linked to a user of an identity provider.
-    var hasLogin: Bool { !passwordHash.isEmpty || signOn.linkedTo != nil }
-}

@@ -33,6 +33,11 @@ struct MoveIn: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
+            "A Slack username that belongs to somebody else here; may be repeated.", valueName: "username"))
+    var namesake: [String] = []
+
+    @Option(
+        help: ArgumentHelp(
             "Make an account a member of the only chat, though it has not written there; may be repeated.",
             valueName: "username"))
     var member: [String] = []
@@ -56,18 +61,21 @@ struct MoveIn: ParsableArguments {
 
     /// Whether an option is given that means nothing without `--from`.
     var hasOptions: Bool {
-        timezone != nil || dates != nil || !(member + stillIn + left).isEmpty || name != nil || into != nil
+        timezone != nil || dates != nil || !(member + stillIn + left + namesake).isEmpty || name != nil || into != nil
     }
 
     func run(_ file: String, from product: History.Product, isDry: Bool, _ access: DataOptions) async throws {
         do {
-            let options = try options(for: product)
+            var options = try options(for: product)
             let continued = try continued()
+            let names = try await placeholderNames(for: file, isDry: isDry, access)
+            options.placeholders = names.chosen
             var progress = Progress()
             let history = try History.read(file, from: product, options: options) {
                 progress.show("read \($0) messages")
             }
             progress.end()
+            try refuseContested(names, in: history)
             try require(into == nil || history.chats.count <= 1, "--into needs an export with one chat")
             if let continued { history.continue(continued) }
             if into == "new" { history.separate() }
@@ -80,13 +88,15 @@ struct MoveIn: ParsableArguments {
                 if let flaw = history.openQuestion { throw flaw }
                 return describe(history, as: "checked, and nothing imported", messages: history.messageCount)
             }
-            let (earlier, imported) = try await access.with {
+            let (earlier, imported, hasTeam) = try await access.with {
                 let (earlier, accounts) = try await check(history, in: $0)
-                return (earlier, try await add(history, after: earlier, accounts: accounts, to: $0))
+                try await makeDefaultGroup(of: history, in: $0)
+                let imported = try await add(history, after: earlier, accounts: accounts, to: $0)
+                return (earlier, imported, try await Import.hasTeam(in: $0))
             }
             describe(
                 history, as: "imported or already there", messages: imported - earlier.leftOut.messages,
-                earlier: earlier)
+                earlier: earlier, hasTeam: hasTeam)
             Console.out("open \(chatURL(of: history, access)) to read")
             guard imported == history.messageCount else {
                 throw Failure(
@@ -108,6 +118,7 @@ struct MoveIn: ParsableArguments {
         try require(
             product != .slack || into == nil && (stillIn + left).isEmpty,
             "--into, --still-in and --left are only for WhatsApp and Telegram")
+        try require(product == .slack || namesake.isEmpty, "--namesake is only for Slack")
         var options = History.Options()
         options.dates = dates
         options.name = name
@@ -242,7 +253,7 @@ struct MoveIn: ParsableArguments {
     // MARK: The summary
 
     private func describe(
-        _ history: History, as outcome: String, messages: Int, earlier: EarlierImports? = nil
+        _ history: History, as outcome: String, messages: Int, earlier: EarlierImports? = nil, hasTeam: Bool = false
     ) {
         let zone = timezone.flatMap { _ in try? options(for: history.product).zone } ?? .gmt
         func shown(_ time: Int64?) -> String {
@@ -253,7 +264,11 @@ struct MoveIn: ParsableArguments {
             } ?? "-"
         }
         let people: [[String]] = history.people.map { person in
-            let placeholder = person.isGuest ? " (placeholder, guest)" : " (placeholder)"
+            let marks = [
+                person.standing == .bot ? "bot" : "placeholder", person.isGuest ? "guest" : nil,
+                person.standing == .deactivated ? "disabled" : nil,
+            ]
+            let placeholder = " (\(marks.compactMap(\.self).joined(separator: ", ")))"
             let account = history.username(of: person) + (person.account == nil ? placeholder : "")
             return [person.name, account, "\(person.messages)"]
         }
@@ -270,8 +285,9 @@ struct MoveIn: ParsableArguments {
         (history.notes + (earlier?.lines ?? [])).forEach(Console.out)
         if history.people.contains(where: { $0.account == nil }) {
             Console.out(
-                "nobody can sign in to a placeholder until you run: roost users reset-password --username ACCOUNT"
-                    + ", or: roost users link --username ACCOUNT --to ISSUER:SUBJECT")
+                "nobody can sign in to a placeholder until they get its link from "
+                    + (hasTeam ? "Manage team in the chat, or from: " : "the command: ")
+                    + "roost users placeholder-links")
         }
         Console.out(
             "\(outcome): users: \(people.count), conversations: \(chats.count), messages: \(messages), "

@@ -10,7 +10,7 @@ struct UsersCommand: AsyncParsableCommand {
         subcommands: [
             CreateUser.self, ListUsers.self, SearchUsers.self, PromoteUser.self, DemoteUser.self, DisableUser.self,
             EnableUser.self, RemoveUser.self, MarkBot.self, MarkPublic.self, ResetPassword.self,
-            MakeResetLink.self, ResetSecondFactor.self,
+            MakeResetLink.self, MakePlaceholderLinks.self, ResetSecondFactor.self,
             DeleteUser.self, InviteCommand.self, LinkUser.self, UnlinkUser.self, ReadmitUser.self,
             ListAgentTokens.self, RevokeAgentToken.self,
         ])
@@ -74,7 +74,8 @@ private func accountRow(_ user: JSONValue) -> [String] {
     let roles: [String] = [user["role"]?.stringValue ?? "-"] + marks
     return [
         user["username"]?.stringValue ?? "?", roles.joined(separator: ", "),
-        ["deleted", "revoked", "removed", "disabled"].first { user[$0] == .bool(true) } ?? "active",
+        ["deleted", "revoked", "removed", "disabled"].first { user[$0] == .bool(true) }
+            ?? (user["joined"] == .bool(false) ? "not joined" : "active"),
         user["user_id"]?.stringValue ?? "?",
     ]
 }
@@ -100,17 +101,19 @@ private struct ListUsers: AsyncParsableCommand {
     @OptionGroup var options: AdminOptions
 
     func run() async throws {
-        let users = try await options.with(all)
+        let users = try await options.with { try await $0.allUsers() }
         options.show(.array(users), accountTable(users, header: accountHeader, row: accountRow))
     }
+}
 
-    /// Page by page, then by name.
-    private func all(_ client: AdminClient) async throws -> [JSONValue] {
+extension AdminClient {
+    /// Returns all accounts, sorted by username.
+    func allUsers() async throws -> [JSONValue] {
         let limit = 1_000
         var users: [JSONValue] = []
         var after = ""
         while true {
-            let page = try await client.get("/admin/users?limit=\(limit)\(after)").arrayValue ?? []
+            let page = try await get("/admin/users?limit=\(limit)\(after)").arrayValue ?? []
             users += page
             guard page.count == limit, let last = page.last?["user_id"]?.stringValue else { break }
             after = "&after=\(last)"

@@ -11,13 +11,17 @@ struct ChatLinks {
         clientURL = try await client.get("/admin/cluster")["client_url"]?.stringValue ?? ""
     }
 
+    func link(_ kind: String, _ response: JSONValue) -> String {
+        "\(clientURL)/#\(kind)=\(response["code"]?.stringValue ?? "?")"
+    }
+
     /// Returns a table with the link, its code and `details`. Without `details`, the last row says when the link
     /// expires.
     func lines(_ kind: String, _ response: JSONValue, details: [[String]]? = nil) -> [String] {
         let code = response["code"]?.stringValue ?? "?"
         let expires = response["expires_at"]?.doubleValue.map { Date(timeIntervalSince1970: $0).formatted(.iso8601) }
         let rows: [[String]] = details ?? [["expires", expires ?? "never"]]
-        return Console.table(["link", "\(clientURL)/#\(kind)=\(code)"], [["code", code]] + rows)
+        return Console.table(["link", link(kind, response)], [["code", code]] + rows)
     }
 
     func warnIfLocal(_ options: AdminOptions) {

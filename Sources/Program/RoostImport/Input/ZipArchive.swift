@@ -50,6 +50,15 @@ extension History {
     package static func read(
         _ path: String, from product: Product, options: Options, progress: @escaping (Int) -> Void = { _ in }
     ) throws -> History {
+        try History(archive(at: path), from: product, options: options, progress: progress)
+    }
+
+    /// Returns the ids and usernames of the people in a Slack export's lists of users, without reading its messages.
+    package static func slackUsernames(in path: String) throws -> [(id: String, username: String)] {
+        try SlackExport.usernames(in: archive(at: path))
+    }
+
+    private static func archive(at path: String) throws -> any Archive {
         var status = stat()
         guard stat(path, &status) == 0 else { throw AccessFailure(path) }
         let kind = status.st_mode & S_IFMT
@@ -57,7 +66,6 @@ extension History {
         let file = try OpenFile(path)
         let isZip =
             try kind == S_IFREG && [[0x50, 0x4b, 3, 4], [0x50, 0x4b, 5, 6]].contains(file.bytes(at: 0, count: 4))
-        let archive: any Archive = isZip ? try ZipArchive(file) : FolderArchive(path, isFolder: kind == S_IFDIR)
-        return try History(archive, from: product, options: options, progress: progress)
+        return isZip ? try ZipArchive(file) : FolderArchive(path, isFolder: kind == S_IFDIR)
     }
 }

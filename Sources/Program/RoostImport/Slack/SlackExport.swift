@@ -14,7 +14,16 @@ final class SlackExport {
     /// (Slack Connect).
     private static let guestFlags = ["is_restricted", "is_ultra_restricted", "is_stranger", "is_external"]
 
+    /// The folder in which slack-advanced-exporter puts each file, as `__uploads/ID/NAME`.
+    private static let uploadsFolder: Substring = "__uploads"
+    /// The most Unicode scalars in a group's description.
+    private static let maxDescription = 500
+    private static let userLists = ["users.json", "org_users.json"]
+
     let history: History
+    private var standings: [String: History.Standing] = [:]
+    /// The paths of the files that the export has, by Slack's ids for them.
+    private var uploads: [String: String] = [:]
     private var users: [String: (name: String?, aliases: [String])] = [:]
     /// The ids in the export's lists of users.
     private var listed: Set<String> = []
@@ -26,8 +35,26 @@ final class SlackExport {
 
     init(history: History) { self.history = history }
 
+    static func usernames(in archive: any Archive) throws -> [(id: String, username: String)] {
+        var found: [(id: String, username: String)] = []
+        for path in archive.paths.sorted() where userLists.contains(path.lastPart) && fileID(of: path) == nil {
+            try each(in: path, of: archive) { user, _ in
+                if let id = user["id"].text, let name = user["name"].text { found.append((id, name)) }
+            }
+        }
+        return found
+    }
+
+    /// Returns Slack's id for an uploaded file, or nil if the path is not that of one.
+    private static func fileID(of path: String) -> String? {
+        let parts = path.split(separator: "/").drop { $0 != uploadsFolder }
+        return parts.count >= 3 ? parts.dropFirst().first.map(String.init) : nil
+    }
+
     func read() throws {
-        let paths = history.archive.paths.sorted()
+        let all = history.archive.paths.sorted()
+        for path in all { if let id = Self.fileID(of: path) { uploads[id] = path } }
+        let paths = all.filter { Self.fileID(of: $0) == nil }
         // An export of Enterprise Grid has a folder with lists of conversations for each of its workspaces.
         let roots = Set(paths.filter { path in Self.lists.contains { $0.file == path.lastPart } }.map(\.folderPart))
             .sorted()
@@ -38,10 +65,17 @@ final class SlackExport {
             if path.lastPart.wholeMatch(of: /\d{4}-\d\d-\d\d\.json/) != nil {
                 days[path.folderPart, default: []].append(path)
             }
-            guard ["users.json", "org_users.json"].contains(path.lastPart) else { continue }
+            guard Self.userLists.contains(path.lastPart) else { continue }
             try each(in: path) { user, _ in
                 learn(user["id"].text, from: user["profile"], user)
-                if let id = user["id"].text { listed.insert(id) }
+                guard let id = user["id"].text else { return }
+                listed.insert(id)
+                if user["deleted"].isTrue { standings[id] = .deactivated }
+                if user["is_bot"].isTrue { standings[id] = .bot }
+                if user["is_admin"].isTrue, standings[id] == nil {
+                    history.note(
+                        "Slack's admins, whom an import does not make admins", at: JSON.quoted(users[id]?.name ?? id))
+                }
             }
         }
         var found: [(folder: String, kind: Chat.Kind, head: JSON)] = []
@@ -68,7 +102,7 @@ final class SlackExport {
                 closed?.head ?? head, kind == .open && closed != nil ? .group : kind,
                 days: all.flatMap { days.removeValue(forKey: $0.folder) ?? [] })
         }
-        noteUnread(among: paths)
+        noteUnread(among: all)
     }
 
     private func noteUnread(among paths: [String]) {
@@ -88,8 +122,14 @@ final class SlackExport {
     }
 
     private func each(in path: String, _ body: (JSON, _ line: Int) throws -> Void) throws {
-        let reader = JSONReader(try history.archive.read(path))
         readPaths.insert(path)
+        try Self.each(in: path, of: history.archive, body)
+    }
+
+    private static func each(in path: String, of archive: any Archive, _ body: (JSON, _ line: Int) throws -> Void)
+        throws
+    {
+        let reader = JSONReader(try archive.read(path))
         try reader.items {
             _ = try reader.peek()
             let line = reader.source.line
@@ -117,9 +157,14 @@ final class SlackExport {
     }
 
     func person(_ id: String, name: String? = nil, label: String? = nil) -> Int {
-        history.person(
+        let index = history.person(
             id: id, name: users[id]?.name ?? name, isGuest: isGuest(id), aliases: users[id]?.aliases ?? [], label: label
         )
+        // The ids of integrations begin with a B, and no list of users has them.
+        if let standing = standings[id] ?? (id.hasPrefix("B") || id == "USLACKBOT" ? .bot : nil) {
+            history.set(standing, of: index)
+        }
+        return index
     }
 
     private func readChat(_ head: JSON, _ kind: Chat.Kind, days: [String]) throws {
@@ -142,14 +187,24 @@ final class SlackExport {
         chat.members = (members.filter { $0 == creator } + members.filter { $0 != creator }).map { person($0) }
         chat.listsMembers = !members.isEmpty
         if chat.members.isEmpty, chat.count == 0, let creator { chat.members = [person(creator)] }
-        if kind == .direct || chat.name.hasPrefix("mpdm-") {
+        chat.isUnnamed = kind == .direct || chat.name.hasPrefix("mpdm-")
+        if chat.isUnnamed {
             chat.name = chat.members.map { history.people[$0].name }.joined(separator: ", ")
+        } else {
+            chat.description = description(head["purpose"]["value"], of: chat)
         }
-        if head["topic"]["value"].text ?? head["purpose"]["value"].text != nil {
-            history.note("topics and purposes of conversations, left out", at: JSON.quoted(chat.name))
+        if head["topic"]["value"].text != nil {
+            history.note("topics of channels, left out", at: JSON.quoted(chat.name))
         }
-        if head["is_archived"].isTrue { history.note("archived channels, made active", at: JSON.quoted(chat.name)) }
+        chat.isClosed = head["is_archived"].isTrue && kind != .direct
+        chat.isGeneral = head["is_general"].isTrue && kind == .open
         history.add(chat)
+    }
+
+    private func description(_ purpose: JSON, of chat: Chat) -> String? {
+        var unused = Draft(key: "", sender: 0, time: 0)
+        let text = Self.withoutTokens(text(of: .object(["text": purpose]), in: &unused, at: JSON.quoted(chat.name)))
+        return text.isEmpty ? nil : String(text.unicodeScalars.prefix(Self.maxDescription))
     }
 
     // MARK: One entry
@@ -180,6 +235,16 @@ final class SlackExport {
         if subtype == "huddle_thread", written.isEmpty { lines = ["🎧 " + (entry["room"]["name"].text ?? "Huddle")] }
         let files = entry["files"].items + [entry["file"]] + entry["attachments"].items.flatMap { $0["files"].items }
         for file in files where file != .null {
+            if let path = file["id"].text.flatMap({ uploads[$0] }), let size = history.archive.size(of: path), size > 0
+            {
+                readPaths.insert(path)
+                guard !draft.attachments.contains(where: { $0.path == path }) else { continue }
+                draft.attachments.append(
+                    Draft.Attached(
+                        path: path, size: size, type: file["mimetype"].text, width: file["original_w"].integer,
+                        height: file["original_h"].integer))
+                continue
+            }
             history.note("attachments that the export lacks, kept as a name", at: place)
             lines.append("📎 " + (file["name"].text ?? file["title"].text ?? "deleted file"))
         }
@@ -191,7 +256,9 @@ final class SlackExport {
         let whole = lines.filter { !$0.isEmpty }.joined(separator: "\n")
         draft.text = Self.withoutTokens(whole)
         if draft.text != whole { history.note("secret tokens of Slack's, removed from their texts", at: place) }
-        if whole.isEmpty { history.note("messages of an unknown kind, imported without text", at: place) }
+        if whole.isEmpty, draft.attachments.isEmpty {
+            history.note("messages of an unknown kind, imported without text", at: place)
+        }
         for reaction in entry["reactions"].items {
             let emoji = SlackEmoji.named(reaction["name"].text ?? "") ?? ""
             let users = reaction["users"].items

@@ -179,15 +179,19 @@ struct WhatsAppChat {
         -> Bool
     {
         let age = above.local - entry.local
-        // A line may be up to an hour older without suspicion, because clocks go back when summer time ends.
-        guard age > Self.day / 24, let name = entry.sender else { return age > Self.day }
+        guard age > 0, let name = entry.sender else { return age > Self.day }
+        // The message itself begins with a copied line, or such lines have followed it.
+        if hasBegun || Stamp(above.text) != nil { return true }
+        // Phones often export two messages in the wrong order if they were written at about the same time.
+        guard age > 120 else { return false }
+        if above.text.trimmed.hasSuffix(":") { return true }
         if senders[name] == nil, name != above.sender {
             regulars = try regulars ?? findRegulars(spelling)
             guard regulars?.contains(name) == true else { return true }
         }
         guard age > Self.day else { return false }
         let isQuoted = senders[name].map { counts[entry.local << 24 + Int64($0)] != nil } ?? false
-        if hasBegun || isQuoted || above.text.trimmed.hasSuffix(":") || Stamp(above.text) != nil { return true }
+        if isQuoted { return true }
         history.note("messages that are days out of order, moved to their time", at: "line \(entry.line)")
         return false
     }
@@ -310,7 +314,8 @@ struct WhatsAppChat {
     // MARK: One entry
 
     private mutating func take(_ entry: Entry) throws {
-        let (text, attachments) = withoutAttachment(entry.text)
+        let unedited = EditNote.removed(from: entry.text)
+        let (text, attachments) = withoutAttachment(unedited ?? entry.text)
         guard let name = entry.sender, !attachments.isEmpty || entry.isMessage else {
             let words = entry.sender == nil ? Stamp(entry.text).map { String($0.rest) } : nil
             noticed.formUnion(history.options.accounts.keys.filter { entry.text.visible.contains($0.visible) })
@@ -330,7 +335,9 @@ struct WhatsAppChat {
         let key = "\(entry.local) \(counts[slot] ?? 0) \(name)"
         lastTime = try history.time(local: entry.local, earliest: lastTime, in: path)
         digest = .version5(namespace: digest, name: (key + text).utf8)
-        let draft = Draft(key: key, sender: sender, time: lastTime, text: text, attachments: attachments)
+        var draft = Draft(key: key, sender: sender, time: lastTime, text: text, attachments: attachments)
+        // The export does not say when the message was edited.
+        if unedited != nil { draft.edited = lastTime + 1 }
         try history.add(draft, to: &chat, at: "\(path), line \(entry.line)")
         if notices.mayBeOverlooked(entry.text, of: name) {
             chat.add(.sentence(entry.text.visible), at: lastTime, line: entry.line)

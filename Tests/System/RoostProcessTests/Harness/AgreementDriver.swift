@@ -179,7 +179,7 @@ extension ChatSummary {
         return .object([
             "name": type == .direct ? .null : .string(title), "ttl": number(ttl),
             "history": .string(rules.history.name), "membersAdd": .bool(rules.membersAdd),
-            "visibility": .string(rules.visibility.name),
+            "visibility": .string(rules.visibility.name), "closed": .bool(rules.isClosed),
             "unread": number(unread), "mentions": number(mentions), "clearedTo": number(clearedTo),
             "threadUnread": number(threadUnread), "threadMentions": number(threadMentions),
             "totalUnread": number(totalUnread),

@@ -251,10 +251,10 @@ private struct SendersMarks: Sendable {
 }
 
 extension PartitionState {
-    /// Returns whether the user may send signals such as typing. They must be a member who is not silenced. A user who
+    /// Returns whether the user may send signals such as typing. They must be a member who may write. A user who
     /// has blocked the other member of a direct chat does not reveal what they are doing.
     func maySignal(_ user: UserID, in conversation: ConversationID, at time: Int64) -> Bool {
         isMember(user, of: conversation) && changesEnd(for: user, in: conversation) == .max
-            && !isSilenced(user, in: conversation, at: time)
+            && !isSilenced(user, in: conversation, at: time) && !isClosed(conversation)
     }
 }

@@ -21,6 +21,7 @@ package struct ArchivedAccess: Sendable, Equatable, StoredCommand, WireRecord {
     }
 
     package static let tag = CommandTag(144, "importAccess")
+    package var neededVersion: UInt16 { rules.isClosed ? PeerFrameCodec.roost2 : Self.since }
     package var home: HomePartition { .of(conversation) }
     package var conversations: [ConversationID] { [conversation] }
     package static var fields: some WireFields<Self> {

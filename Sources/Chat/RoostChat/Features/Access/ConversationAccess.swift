@@ -24,19 +24,19 @@ struct ConversationAccess: Sendable {
     }
 }
 
-struct RulesRow: GroupRow {
-    var conversation: ConversationID
-    var rules: ConversationRules
+package struct RulesRow: GroupRow {
+    package var conversation: ConversationID
+    package var rules: ConversationRules
 
-    static let table = CheckedTable(42, "conversation_rules", key: ["conversation"], values: ["rules"])
-    static var isInViews: Bool { true }
-    var keyCells: [Cell] { [.id(conversation)] }
-    var valueCells: [Cell] { [.blob(rules.encoded)] }
-    func restore(into conversation: inout ConversationState) { conversation.access.rules = rules }
+    package static let table = CheckedTable(42, "conversation_rules", key: ["conversation"], values: ["rules"])
+    package static var isInViews: Bool { true }
+    package var keyCells: [Cell] { [.id(conversation)] }
+    package var valueCells: [Cell] { [.blob(rules.encoded)] }
+    package func restore(into conversation: inout ConversationState) { conversation.access.rules = rules }
 }
 
 extension RulesRow {
-    init(columns row: some StoredColumns, in conversation: ConversationID) throws {
+    package init(columns row: some StoredColumns, in conversation: ConversationID) throws {
         self.init(conversation: conversation, rules: try row.decoded(1))
     }
 }
@@ -72,24 +72,27 @@ extension PartitionState {
 
     /// Returns why the user may not manage a group or channel, or nil if they are its owner, one of its admins, or the
     /// cluster's operator.
-    func refusal(ofManaging id: ConversationID, by user: UserID) -> Rejection? {
+    func refusal(ofManaging id: ConversationID, by user: UserID, with rights: OpenGroupRights = .membership)
+        -> Rejection?
+    {
         guard let position = position(of: id) else { return .noConversation(id) }
-        guard let role = conversations[position].role(ofActor: user) else { return .notMember }
+        guard let role = conversations[position].role(ofActor: user, with: rights) else { return .notMember }
         return conversations[position].isDirect || role == .member ? .notAllowed : nil
     }
 }
 
-extension ConversationState {
-    /// Returns the role with which a user acts in the conversation. The cluster's operator may do what the owner may.
-    func role(ofActor user: UserID) -> MemberRole? {
-        user == ChangeMembersCommand.theOperator ? .owner : members.role(of: user)
-    }
-}
-
 extension ConversationRules: WireRecord, BinaryCodable {
+    private var laterFlags: WidenedFlag<Bool>? {
+        membersAdd || isClosed ? WidenedFlag(membersAdd, isClosed, unless: false) : nil
+    }
+
     package static var fields: some WireFields<Self> {
-        FieldList({ ($0.visibility, WidenedFlag($0.history == .all, $0.membersAdd, unless: false), $0.slowSeconds) }) {
-            Self(visibility: $0, history: $1.first ? .all : .joined, slowSeconds: $2, membersAdd: $1.second == true)
+        FieldList({ ($0.visibility, WidenedFlag($0.history == .all, $0.laterFlags), $0.slowSeconds) }) {
+            var rules = Self(
+                visibility: $0, history: $1.first ? .all : .joined, slowSeconds: $2,
+                membersAdd: $1.second?.first == true)
+            rules.isClosed = $1.second?.second == true
+            return rules
         }
     }
 }
@@ -103,11 +106,14 @@ package struct RulesChange: Sendable, Equatable, WireRecord {
     package var history: ConversationRules.History?
     package var slowSeconds: UInt32?
     package var membersAdd: Bool?
+    /// Setting this needs `PeerFrameCodec.roost2`.
+    package var isClosed: Bool?
 
     package init(
         visibility: ConversationRules.Visibility? = nil, history: ConversationRules.History? = nil,
-        slowSeconds: UInt32? = nil, membersAdd: Bool? = nil
+        slowSeconds: UInt32? = nil, membersAdd: Bool? = nil, isClosed: Bool? = nil
     ) {
+        self.isClosed = isClosed
         self.membersAdd = membersAdd
         self.visibility = visibility
         self.history = history
@@ -115,14 +121,16 @@ package struct RulesChange: Sendable, Equatable, WireRecord {
     }
 
     package static var fields: some WireFields<Self> {
-        FieldList({ ($0.visibility, $0.history, Widened($0.slowSeconds, $0.membersAdd)) }) {
-            Self(visibility: $0, history: $1, slowSeconds: $2.first, membersAdd: $2.second)
+        FieldList({ ($0.visibility, Widened($0.history, $0.isClosed), Widened($0.slowSeconds, $0.membersAdd)) }) {
+            Self(visibility: $0, history: $1.first, slowSeconds: $2.first, membersAdd: $2.second, isClosed: $1.second)
         }
     }
 
     func applied(to rules: ConversationRules) -> ConversationRules {
-        ConversationRules(
+        var changed = ConversationRules(
             visibility: visibility ?? rules.visibility, history: history ?? rules.history,
             slowSeconds: slowSeconds ?? rules.slowSeconds, membersAdd: membersAdd ?? rules.membersAdd)
+        changed.isClosed = isClosed ?? rules.isClosed
+        return changed
     }
 }

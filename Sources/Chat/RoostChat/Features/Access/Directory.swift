@@ -12,13 +12,24 @@ package struct Listing: Sendable, Equatable, WireRecord {
     /// The conversation's description. It is not a column of this row, but is read from the conversation's
     /// `DescriptionRow`.
     package var description: String?
+    /// Whether the group is closed. Like the description, this is read from another row.
+    package var isClosed: Bool = false
+    /// Whether the viewer may read the group without joining it. Only a `ListingRead` sets this.
+    package var isBrowsable: Bool = false
 
     package var place: DirectoryPlace { DirectoryPlace(memberCount: memberCount, id: id) }
 
     package static var fields: some WireFields<Self> {
-        FieldList({ ($0.id, $0.type, $0.name, Widened($0.avatar, $0.description), $0.memberCount) }) {
-            Self(id: $0, type: $1, name: $2, avatar: $3.first, memberCount: $4, description: $3.second)
+        FieldList({ ($0.id, $0.type, Widened($0.name, $0.flags), Widened($0.avatar, $0.description), $0.memberCount) })
+        {
+            Self(
+                id: $0, type: $1, name: $2.first, avatar: $3.first, memberCount: $4, description: $3.second,
+                isClosed: $2.second?.first == true, isBrowsable: $2.second?.second == true)
         }
+    }
+
+    private var flags: WidenedFlag<Bool>? {
+        isClosed || isBrowsable ? WidenedFlag(isClosed, isBrowsable, unless: false) : nil
     }
 }
 
@@ -43,7 +54,8 @@ extension Listing: PartitionRow {
     init(_ conversation: ConversationState) {
         self.init(
             id: conversation.id, type: conversation.type, name: conversation.name, avatar: conversation.avatar,
-            memberCount: UInt32(clamping: conversation.members.count), description: conversation.description)
+            memberCount: UInt32(clamping: conversation.members.count), description: conversation.description,
+            isClosed: conversation.isClosed)
     }
 }
 
@@ -58,11 +70,15 @@ package struct DirectoryPlace: Sendable, Equatable, Comparable, WireRecord, Bina
 
 extension ConversationState {
     var isOpen: Bool { access.rules.visibility == .open }
-    /// Whether people can join. A group that everybody has left cannot be joined, because nobody would look after it.
+    var isClosed: Bool { access.rules.isClosed }
+    /// Whether people can join, unless it is closed. A group that everybody has left cannot be joined, because nobody
+    /// would look after it.
     var canBeJoined: Bool { !isDirect && members.count > 0 }
 }
 
 extension PartitionState {
+    func isClosed(_ id: ConversationID) -> Bool { position(of: id).map { conversations[$0].isClosed } ?? false }
+
     /// Writes or removes the conversation's row in the directory. Call this after a change of its name, avatar, rules
     /// or members.
     func relist(at position: Int, wasOpen: Bool = false, into output: inout ApplyOutput) {
@@ -76,7 +92,8 @@ extension PartitionState {
 package protocol DirectoryStore {
     /// Returns a page of listings in the directory's order. Every word of `text` must be the beginning of a word of the
     /// name.
-    func listings(partition: PartitionID, named text: String, after: DirectoryPlace?, limit: Int) throws(StoreError)
+    func listings(partition: PartitionID, named text: String, isClosed: Bool, after: DirectoryPlace?, limit: Int)
+        throws(StoreError)
         -> [Listing]
 }
 
@@ -86,8 +103,12 @@ package struct DirectoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var viewer: UserID
     package var after: DirectoryPlace?
     package var limit: UInt32
+    /// Whether the closed groups are listed, instead of the others. That needs `PeerFrameCodec.roost2`.
+    package var isClosed: Bool
 
-    package init(named text: String, for viewer: UserID, after: DirectoryPlace?, limit: UInt32) {
+    package init(named text: String, for viewer: UserID, after: DirectoryPlace?, limit: UInt32, isClosed: Bool = false)
+    {
+        self.isClosed = isClosed
         self.text = text
         self.viewer = viewer
         self.after = after
@@ -96,14 +117,16 @@ package struct DirectoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
 
     static var tag: UInt8 { 142 }
     package static var fields: some WireFields<Self> {
-        FieldList({ ($0.text, $0.viewer, $0.after, $0.limit) }, Self.init)
+        FieldList({ ($0.text, $0.viewer, Widened($0.after, $0.isClosed ? true : nil), $0.limit) }) {
+            Self(named: $0, for: $1, after: $2.first, limit: $3, isClosed: $2.second == true)
+        }
     }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[Listing]> {
         let partition = replica.partition
         let limit = min(Int(limit), ReadLimits.conversations)
         return .lookUp(for: viewer, .messages(in: [])) {
-            try $0.listings(partition: partition, named: text, after: after, limit: limit)
+            try $0.listings(partition: partition, named: text, isClosed: isClosed, after: after, limit: limit)
         }
     }
 }
@@ -113,6 +136,7 @@ package struct DirectoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
 package struct ListingRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID
     package var viewer: UserID
+    package var rights: OpenGroupRights = .membership
 
     package init(of conversation: ConversationID, for viewer: UserID) {
         self.conversation = conversation
@@ -126,6 +150,9 @@ package struct ListingRead: Sendable, Equatable, DeclaredRead, WireRecord {
 
     package func answer(in replica: ReplicaView) -> ReadStep<Listing?> {
         let found: ConversationState? = replica.state.position(of: conversation).map { replica.state.conversations[$0] }
-        return .answer(found.flatMap { $0.isOpen && $0.canBeJoined ? Listing($0) : nil })
+        guard let found, found.isOpen, found.canBeJoined else { return .answer(nil) }
+        var listing = Listing(found)
+        listing.isBrowsable = rights != .membership && found.isBrowsable(by: viewer)
+        return .answer(listing)
     }
 }

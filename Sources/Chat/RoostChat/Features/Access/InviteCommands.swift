@@ -14,6 +14,7 @@ package struct ChangeInvitesCommand: Sendable, Equatable, StoredCommand, WireRec
     package var conversation: ConversationID?
     package var actor: UserID
     package var step: Step
+    package var rights: OpenGroupRights = .membership
 
     package init(of conversation: ConversationID?, by actor: UserID, _ step: Step) {
         self.conversation = conversation
@@ -28,7 +29,7 @@ package struct ChangeInvitesCommand: Sendable, Equatable, StoredCommand, WireRec
     package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.actor, $0.step) }, Self.init) }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
-        if let conversation, let refusal = state.refusal(ofManaging: conversation, by: actor) {
+        if let conversation, let refusal = state.refusal(ofManaging: conversation, by: actor, with: rights) {
             guard state.mayInvite(actor, to: conversation), !state.isSilenced(actor, in: conversation, at: state.time)
             else {
                 return .rejected(refusal)
@@ -39,6 +40,7 @@ package struct ChangeInvitesCommand: Sendable, Equatable, StoredCommand, WireRec
         }
         switch step {
         case .create(let invite):
+            if let conversation, state.isClosed(conversation) { return .rejected(.closed) }
             let all = state.invites(to: conversation)
             if all.contains(where: { $0.id == invite.id }) { return .rejected(.conflict) }
             // Expired and used-up invites stay until their room is needed, so that their codes can be told from wrong

@@ -5,6 +5,7 @@ package import RoostModel
 package struct InvitesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID?
     package var viewer: UserID
+    package var rights: OpenGroupRights = .membership
 
     package init(of conversation: ConversationID?, for viewer: UserID) {
         self.conversation = conversation
@@ -20,7 +21,9 @@ package struct InvitesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ ($0.conversation, $0.viewer) }, Self.init) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[Invite]> {
-        let refusal: Rejection? = conversation.flatMap { replica.state.refusal(ofManaging: $0, by: viewer) }
+        let refusal: Rejection? = conversation.flatMap {
+            replica.state.refusal(ofManaging: $0, by: viewer, with: rights)
+        }
         if let conversation, let refusal, !replica.state.mayInvite(viewer, to: conversation) {
             return .refuse(refusal)
         }

@@ -74,7 +74,7 @@ package struct AdmitNewcomerCommand: Sendable, Equatable, StoredCommand, WireRec
     /// group is gone, is full, or has banned the user.
     package static func isFinal(_ result: CommandResult) -> Bool {
         guard case .rejected(let rejection) = result else { return true }
-        return [.unknownConversation, .limitExceeded, .banned].contains(rejection)
+        return [.unknownConversation, .limitExceeded, .banned, .closed].contains(rejection)
     }
 
     package static let tag: CommandTag = CommandTag(218, "admitNewcomer")

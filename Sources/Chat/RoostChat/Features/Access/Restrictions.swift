@@ -13,6 +13,7 @@ package struct RestrictCommand: Sendable, Equatable, RevisedCommand, WireRecord 
     /// The version of the rules by which the command is applied. A ban removes members with the same revision of
     /// `ChangeMembersCommand`. From revision 3 on, it also deletes the invites of banned users who had already left.
     package var revision: UInt16 = 3
+    package var rights: OpenGroupRights = .membership
 
     package init(
         conversation: ConversationID, actor: UserID, users: [UserID], _ restriction: Restriction,
@@ -37,7 +38,7 @@ package struct RestrictCommand: Sendable, Equatable, RevisedCommand, WireRecord 
     }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
-        if let refusal = state.refusal(ofManaging: conversation, by: actor) { return .rejected(refusal) }
+        if let refusal = state.refusal(ofManaging: conversation, by: actor, with: rights) { return .rejected(refusal) }
         guard let position = state.position(of: conversation), !users.isEmpty else { return .rejected(.invalid) }
         let users = users.sortedOnce
         guard mayRestrict(in: state.conversations[position]) else { return .rejected(.notAllowed) }
@@ -49,7 +50,8 @@ package struct RestrictCommand: Sendable, Equatable, RevisedCommand, WireRecord 
         for restraint in changed { state.write(restraint, at: position, into: &output) }
         if restriction == .ban {
             if revision >= 3 { state.deleteInvitesOfBannedUsers(at: position, into: &output) }
-            let removal = ChangeMembersCommand(conversation: conversation, actor: actor, users: users, action: .remove)
+            var removal = ChangeMembersCommand(conversation: conversation, actor: actor, users: users, action: .remove)
+            removal.rights = rights
             return removal.revised(for: revision).apply(to: &state, stamp: stamp, into: &output)
         }
         output.news.append((conversation, users.filter(state.conversations[position].members.isCurrent)))
@@ -103,6 +105,7 @@ package struct RestrictionsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var viewer: UserID
     package var after: UserID?
     package var limit: UInt32
+    package var rights: OpenGroupRights = .membership
 
     package init(of conversation: ConversationID, for viewer: UserID, after: UserID?, limit: UInt32) {
         self.conversation = conversation
@@ -120,7 +123,7 @@ package struct RestrictionsRead: Sendable, Equatable, DeclaredRead, WireRecord {
 
     package func answer(in replica: ReplicaView) -> ReadStep<[Restraint]> {
         let state = replica.state
-        if let refusal = state.refusal(ofManaging: conversation, by: viewer) { return .refuse(refusal) }
+        if let refusal = state.refusal(ofManaging: conversation, by: viewer, with: rights) { return .refuse(refusal) }
         let all = state.position(of: conversation).map { state.conversations[$0].access.restrictions } ?? []
         let page = all[all.lowerBound { $0.user <= after ?? .everybody }...].compactMap { stored -> Restraint? in
             let until = stored.isSilenced(at: replica.time) ? stored.silencedUntil : nil

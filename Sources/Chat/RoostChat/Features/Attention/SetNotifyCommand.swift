@@ -37,8 +37,25 @@ package struct SetNotifyCommand: Sendable, Equatable, StoredCommand, WireRecord 
 }
 
 extension ConversationState {
+    /// The most members of a private group without a name that notifies as a direct conversation does.
+    static let maxOfGroupChat: Int = 9
+
+    /// Whether the conversation is a private group without a name. A view lacks the other members, so it cannot tell
+    /// whether that group is small enough to be a *group chat*, a direct conversation of several people.
+    var isUnnamedPrivateGroup: Bool { type == .group && name == nil && !isOpen }
+
     /// Returns the notification level that applies to a member in this conversation, given the level of their account.
     func notifyLevel(of user: UserID, inAccount usual: NotifyLevel) -> NotifyLevel {
-        isDirect ? .all : members.settings(of: user).notify ?? usual
+        if isDirect { return .all }
+        let isGroupChat = isUnnamedPrivateGroup && members.count <= Self.maxOfGroupChat
+        return members.settings(of: user).notify ?? (isGroupChat ? .all : usual)
+    }
+}
+
+extension ConversationSnapshot {
+    /// Whether this is a small private group without a name, which notifies as a direct conversation does.
+    package var isGroupChat: Bool {
+        type == .group && name == nil && access?.rules.visibility != .open
+            && memberCount <= ConversationState.maxOfGroupChat
     }
 }

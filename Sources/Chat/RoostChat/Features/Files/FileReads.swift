@@ -7,6 +7,7 @@ package import RoostModel
 package struct FileRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var file: FileID
     package var reader: UserID
+    package var rights: OpenGroupRights = .membership
     package init(_ file: FileID, for reader: UserID) {
         self.file = file
         self.reader = reader
@@ -19,16 +20,18 @@ package struct FileRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package func answer(in replica: ReplicaView) -> ReadStep<Attachment> {
         guard let record = replica.state.files[file], record.stage == .stored else { return .refuse(.unknownFile) }
         let partition = replica.partition
-        return UseInquiry(record, for: reader, partitions: replica.state.limits.partitions).completed().then {
-            inquiry in
-            let found = inquiry.found
-            // A file can be read by whoever may read a message that attaches it, and by its uploader until it is sent.
-            let isUnsent = record.uses.isEmpty || found.contains { $0.standing == .unsent }
-            guard found.contains(where: { $0.standing == .readable }) || reader == record.owner && isUnsent else {
-                return .refuse(found.count < record.uses.count ? .unavailable : .unknownFile)
+        return UseInquiry(record, for: reader, with: rights, partitions: replica.state.limits.partitions).completed()
+            .then {
+                inquiry in
+                let found = inquiry.found
+                // A file can be read by whoever may read a message that attaches it, and by its uploader until it is
+                // sent.
+                let isUnsent = record.uses.isEmpty || found.contains { $0.standing == .unsent }
+                guard found.contains(where: { $0.standing == .readable }) || reader == record.owner && isUnsent else {
+                    return .refuse(found.count < record.uses.count ? .unavailable : .unknownFile)
+                }
+                return record.announcement(in: partition, for: reader)
             }
-            return record.announcement(in: partition, for: reader)
-        }
     }
 }
 
@@ -102,6 +105,7 @@ package struct FileUsesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var uses: [FileUse]
     /// The user who wants to read the file. With nil, the read asks whether the messages exist for anybody.
     package var reader: UserID?
+    package var rights: OpenGroupRights = .membership
     package init(_ file: FileID, _ uses: [FileUse], for reader: UserID?) {
         self.file = file
         self.uses = uses
@@ -119,13 +123,17 @@ package struct FileUsesRead: Sendable, Equatable, DeclaredRead, WireRecord {
         let state = replica.state
         let partition = replica.partition
         let time = reader == nil ? 0 : replica.time
+        @Sendable func browser(of use: FileUse, in replica: ReplicaView) -> ConversationReader? {
+            reader.flatMap { replica.browser(of: use.conversation, for: $0, with: rights) }
+        }
         let wanted = uses.prefix(FileRecord.maxUses).map { use in
-            (
+            let member: UserID? = browser(of: use, in: replica) == nil ? reader : nil
+            return (
                 use: use,
                 known: AvatarOwner(use)?.standing(of: file, in: state)
                     ?? state.standing(ofScheduled: file, use, for: reader),
-                isStranger: reader.map { $0 != use.sender && state.readableRanges($0, use.conversation).isEmpty }
-                    ?? false, changesEnd: reader.map { state.changesEnd(for: $0, in: use.conversation) } ?? .max
+                isStranger: member.map { $0 != use.sender && state.readableRanges($0, use.conversation).isEmpty }
+                    ?? false, changesEnd: member.map { state.changesEnd(for: $0, in: use.conversation) } ?? .max
             )
         }
         return .lookUp(for: reader, .messages(in: uses.map(\.conversation))) { store in
@@ -149,7 +157,10 @@ package struct FileUsesRead: Sendable, Equatable, DeclaredRead, WireRecord {
                 zip(uses, found).map { use, found in
                     guard let seq = found.seq else { return found.1 }
                     if seq <= replica.state.retention(of: use.conversation).floor { return .gone }
-                    return reader.map { replica.state.canRead($0, use.conversation, seq) } == false ? .hidden : found.1
+                    let canRead: Bool? =
+                        browser(of: use, in: replica)?.canRead(seq)
+                        ?? reader.map { replica.state.canRead($0, use.conversation, seq) }
+                    return canRead == false ? .hidden : found.1
                 })
         }
     }

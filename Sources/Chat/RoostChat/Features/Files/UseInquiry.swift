@@ -8,11 +8,13 @@ package struct UseInquiry: Sendable {
     /// The uses that have been checked so far. Uses whose partition did not respond are left out.
     private(set) var found: [(use: FileUse, standing: FileUsesRead.Standing)] = []
     private let reader: UserID?
+    private let rights: OpenGroupRights
     private let partitions: Int
     private var unasked: [FileUse]
 
     /// Creates an inquiry. If there is a `reader`, it stops at the first message that the reader may read.
-    init(_ record: FileRecord, for reader: UserID?, partitions: Int) {
+    init(_ record: FileRecord, for reader: UserID?, with rights: OpenGroupRights = .membership, partitions: Int) {
+        self.rights = rights
         self.record = record
         self.reader = reader
         self.partitions = partitions
@@ -24,7 +26,7 @@ package struct UseInquiry: Sendable {
         let isSettled = reader != nil && found.contains { $0.standing == .readable }
         guard let partition = unasked.last.map(home), !isSettled else { return .answer(self) }
         let asked = unasked.filter { home(of: $0) == partition }
-        let read = FileUsesRead(record.id, asked, for: reader)
+        let read = FileUsesRead(record.id, asked, for: reader).with(rights)
         return .ask(read.request) { result in
             var next = self
             next.found += zip(asked, (try? read.result(result).get()) ?? []).map { ($0, $1) }

@@ -20,6 +20,7 @@ package struct IncomingHook: Sendable, Equatable, StoredCommand, WireRecord {
     package var creator: UserID
     /// When the webhook was made, in microseconds since 1970.
     package var createdAt: Int64
+    package var rights: OpenGroupRights = .membership
 
     package init(in conversation: ConversationID, id: InviteID, user: UserID, creator: UserID, createdAt: Int64) {
         self.conversation = conversation
@@ -47,11 +48,15 @@ package struct IncomingHook: Sendable, Equatable, StoredCommand, WireRecord {
     }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
-        if let refusal = state.refusal(ofManaging: conversation, by: creator) { return .rejected(refusal) }
+        if let refusal = state.refusal(ofManaging: conversation, by: creator, with: rights) {
+            return .rejected(refusal)
+        }
         guard state.hooks(of: conversation).count < Self.maxOfConversation,
             state.resident[Self.self].rows.count < Self.maxOfPartition
         else { return .rejected(.limitExceeded) }
-        state.resident[Self.self].write(self, into: &output)
+        var row = self
+        row.rights = .membership
+        state.resident[Self.self].write(row, into: &output)
         return .done
     }
 }
@@ -92,6 +97,7 @@ package struct EndHookCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var id: InviteID
     package var conversation: ConversationID
     package var actor: UserID
+    package var rights: OpenGroupRights = .membership
 
     package init(_ id: InviteID, in conversation: ConversationID, by actor: UserID) {
         self.id = id
@@ -106,7 +112,7 @@ package struct EndHookCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package static var fields: some WireFields<Self> { FieldList({ ($0.id, $0.conversation, $0.actor) }, Self.init) }
 
     package func apply(to state: inout PartitionState, stamp: Int64, into output: inout ApplyOutput) -> CommandResult {
-        if let refusal = state.refusal(ofManaging: conversation, by: actor) { return .rejected(refusal) }
+        if let refusal = state.refusal(ofManaging: conversation, by: actor, with: rights) { return .rejected(refusal) }
         guard let hook = state.hooks(of: conversation).first(where: { $0.id == id }) else {
             return .rejected(.unknownKey)
         }
@@ -123,6 +129,7 @@ package struct EndHookCommand: Sendable, Equatable, StoredCommand, WireRecord {
 package struct IncomingHooksRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID?
     package var viewer: UserID
+    package var rights: OpenGroupRights = .membership
 
     package init(of conversation: ConversationID?, for viewer: UserID) {
         self.conversation = conversation
@@ -137,7 +144,9 @@ package struct IncomingHooksRead: Sendable, Equatable, DeclaredRead, WireRecord 
 
     package func answer(in replica: ReplicaView) -> ReadStep<[IncomingHook]> {
         guard let conversation else { return .answer(replica.state.resident[IncomingHook.self].rows) }
-        if let refusal = replica.state.refusal(ofManaging: conversation, by: viewer) { return .refuse(refusal) }
+        if let refusal = replica.state.refusal(ofManaging: conversation, by: viewer, with: rights) {
+            return .refuse(refusal)
+        }
         return .answer(Array(replica.state.hooks(of: conversation)))
     }
 }

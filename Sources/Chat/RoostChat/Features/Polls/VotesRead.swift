@@ -8,6 +8,7 @@ package struct VotesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID
     package var seq: UInt64
     package var user: UserID
+    package var rights: OpenGroupRights = .membership
     package var after: UserID?
 
     package init(of seq: UInt64, in conversation: ConversationID, for user: UserID, after: UserID? = nil) {
@@ -25,9 +26,9 @@ package struct VotesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[UserVotes]> {
-        guard replica.state.canRead(user, conversation, seq) else { return .refuse(.unknownMessage) }
-        // Former members are refused, because the votes would show them who is still active.
-        guard replica.state.isMember(user, of: conversation) else { return .refuse(.notMember) }
+        if let refusal = replica.refusal(ofResponsesTo: seq, in: conversation, for: user, with: rights) {
+            return .refuse(refusal)
+        }
         let partition = replica.partition
         let time = replica.time
         return .lookUp(for: user, .messages(in: [conversation])) { store -> ReadStep<[UserVotes]> in

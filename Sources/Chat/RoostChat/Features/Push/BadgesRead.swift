@@ -49,6 +49,16 @@ package struct BadgesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package func answer(in replica: ReplicaView) -> ReadStep<[UInt64]> { answer(in: replica, preferences: []) }
 
     fileprivate func answer(in replica: ReplicaView, preferences: [NotifyPreferences]) -> ReadStep<[UInt64]> {
+        // The level in a group without a name depends on its size, which is known only while the group is loaded.
+        var unnamed: [ConversationID] = []
+        for (user, account) in zip(users, preferences) where account.level != .all {
+            replica.state.forEachConversation(of: user) { if $0.isUnnamedPrivateGroup { unnamed.append($0.id) } }
+        }
+        guard !unnamed.isEmpty else { return count(in: replica, preferences: preferences) }
+        return .load(.conversations(unnamed.sortedOnce, for: users.first)) { count(in: $0, preferences: preferences) }
+    }
+
+    private func count(in replica: ReplicaView, preferences: [NotifyPreferences]) -> ReadStep<[UInt64]> {
         var known: [UInt64] = users.map { _ in 0 }
         var lookups: [Lookup] = []
         for (place, user) in users.enumerated() {

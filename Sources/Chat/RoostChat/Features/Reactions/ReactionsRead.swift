@@ -6,6 +6,7 @@ package struct ReactionsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID
     package var seq: UInt64
     package var user: UserID
+    package var rights: OpenGroupRights = .membership
     package init(to seq: UInt64, in conversation: ConversationID, for user: UserID) {
         self.conversation = conversation
         self.seq = seq
@@ -20,9 +21,9 @@ package struct ReactionsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[UserReactions]> {
-        guard replica.state.canRead(user, conversation, seq) else { return .refuse(.unknownMessage) }
-        // Former members are refused, because the reactions would show them who is still active.
-        guard replica.state.isMember(user, of: conversation) else { return .refuse(.notMember) }
+        if let refusal = replica.refusal(ofResponsesTo: seq, in: conversation, for: user, with: rights) {
+            return .refuse(refusal)
+        }
         return .lookUp(for: user, .messages(in: [conversation])) { [partition = replica.partition] in
             try $0.reactions(partition: partition, conversation: conversation, target: seq)
         }

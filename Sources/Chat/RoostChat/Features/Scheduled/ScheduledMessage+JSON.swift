@@ -6,6 +6,7 @@ extension ScheduledMessage: JSONRecord {
         (.notMember, "not_member", "you were no longer a member of the conversation"),
         (.notAllowed, "not_allowed", "only the owner and admins may post in a channel"),
         (.silenced, "silenced", "you were silenced in the conversation"),
+        (.closed, "group_closed", "the group was closed"),
         (.blocked, "blocked", "you had blocked the recipient"),
         (.unknownUser, "unknown_user", "the recipient's account was deleted or replaced"),
         (.unknownMessage, "unknown_message", "the message that it replies to is gone"),

@@ -12,6 +12,8 @@ package struct SearchRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var limit: UInt32
     /// Further conditions for the messages. With a filter, `text` may be empty.
     package var filter: SearchFilter?
+    /// With the right to browse, a search of all conversations also covers the open groups that the user may read.
+    package var rights: OpenGroupRights = .membership
     package init(for text: String, by user: UserID, in conversation: ConversationID?, before: Int64, limit: UInt32) {
         self.text = text
         self.user = user
@@ -37,37 +39,67 @@ package struct SearchRead: Sendable, Equatable, DeclaredRead, WireRecord {
         guard replica.searches else { return .refuse(.unavailable) }
         let state = replica.state
         guard let conversation else {
-            return search(state.allConversations(of: user)[...], adding: SearchPage(), in: replica)
+            guard rights == .membership else { return searchWithOpenGroups(in: replica) }
+            return search(state.allConversations(of: user)[...], browsing: [], in: replica)
         }
         guard state.lastSeq(of: conversation) != nil else { return .refuse(.noConversation(conversation)) }
-        guard !state.readableRanges(user, conversation).isEmpty else { return .refuse(.notMember) }
+        let isBrowsing = replica.browser(of: conversation, for: user, with: rights) != nil
+        guard isBrowsing || !state.readableRanges(user, conversation).isEmpty else { return .refuse(.notMember) }
         return search(
-            [ConversationPlace(activeAt: .max, conversation: conversation)], adding: SearchPage(), in: replica)
+            [ConversationPlace(activeAt: .max, conversation: conversation)],
+            browsing: isBrowsing ? [conversation] : [], in: replica)
+    }
+
+    /// Searches the user's conversations and the open groups. Only the groups that may have a match are loaded.
+    private func searchWithOpenGroups(in replica: ReplicaView) -> ReadStep<SearchPage> {
+        let query = query(of: [], in: replica)
+        return .lookUp(for: user, .messages(in: [])) {
+            try $0.openGroups(mayMatch: query)
+        } then: { groups, _ in
+            .load(.conversations(groups, for: user)) { replica in
+                let state = replica.state
+                let browsed: [ConversationPlace] = groups.compactMap(state.position).compactMap { position in
+                    state.conversations.reading(position) { $0.isBrowsable(by: user) ? $0.place : nil }
+                }
+                let places = (state.allConversations(of: user) + browsed).sorted()
+                return search(places[...], browsing: Set(browsed.map(\.conversation)), in: replica)
+            }
+        }
+    }
+
+    private func query(of readers: [ConversationReader], in replica: ReplicaView) -> SearchQuery {
+        SearchQuery(
+            partition: replica.partition, text: text, readers: readers, before: before,
+            limit: min(Int(limit), Self.maxFound), filter: filter)
     }
 
     /// Searches the conversations, which are sorted by their last activity, in steps of `ReadLimits.conversations`.
     /// Other users' reads run between the steps. The search ends when the remaining conversations are too old to have a
     /// message for this page.
-    private func search(_ places: ArraySlice<ConversationPlace>, adding found: SearchPage, in replica: ReplicaView)
-        -> ReadStep<SearchPage>
-    {
+    /// - Parameter browsed: those of the conversations that the user reads without being a member.
+    private func search(
+        _ places: ArraySlice<ConversationPlace>, browsing browsed: Set<ConversationID>,
+        adding found: SearchPage = SearchPage(), in replica: ReplicaView
+    ) -> ReadStep<SearchPage> {
         let oldest = max(found.reached ?? .min, filter?.after ?? .min)
         guard let first = places.first, first.activeAt >= oldest else { return .answer(found) }
         let conversations = places.prefix(ReadLimits.conversations).map(\.conversation)
-        let query = SearchQuery(
-            partition: replica.partition, text: text,
-            readers: conversations.compactMap { replica.reader(of: $0, for: user) }, before: before,
-            limit: min(Int(limit), Self.maxFound), filter: filter)
+        let readers = conversations.compactMap {
+            browsed.contains($0) ? replica.browser(of: $0, for: user, with: rights) : replica.reader(of: $0, for: user)
+        }
+        let query = query(of: readers, in: replica)
         return .lookUp(for: user, .messages(in: conversations)) { store in
             // Indexing fails on a full disk. The search then covers what is indexed already.
             try? store.indexMessages(for: query, maxBytes: Self.indexedFirst)
             return try store.search(query)
         } then: { page, replica in
-            let shown = SearchPage(
-                messages: page.messages.filter { replica.state.shows($0, to: user) }, reached: page.reached)
-            return search(
-                places.dropFirst(conversations.count), adding: .joining([found, shown], limit: query.limit), in: replica
-            )
+            let messages = page.messages.filter { message in
+                guard browsed.contains(message.conversation) else { return replica.state.shows(message, to: user) }
+                return replica.browser(of: message.conversation, for: user, with: rights)?.canRead(message.seq) == true
+            }
+            let joined = SearchPage.joining(
+                [found, SearchPage(messages: messages, reached: page.reached)], limit: query.limit)
+            return search(places.dropFirst(conversations.count), browsing: browsed, adding: joined, in: replica)
         }
     }
 

@@ -30,10 +30,12 @@ package struct AccountSecurity: Sendable, Equatable, WireRecord {
     package var isPublic: Bool = false
     /// Whether the user chose the username by registering, so that the name does not prove who they are.
     package var isSelfRegistered: Bool = false
+    package var origin: ImportOrigin?
 
-    /// The two flags above as they are stored, or nil if neither is set. They need `PeerFrameCodec.roost2`.
-    var laterFlags: WidenedFlag<Bool>? {
-        isPublic || isSelfRegistered ? WidenedFlag(isPublic, isSelfRegistered, unless: false) : nil
+    /// The three properties above as they are stored, or nil if none is set. They need `PeerFrameCodec.roost2`.
+    var laterFlags: WidenedFlag<WidenedFlag<ImportOrigin>>? {
+        let last = isSelfRegistered || origin != nil ? WidenedFlag(isSelfRegistered, origin) : nil
+        return isPublic || last != nil ? WidenedFlag(isPublic, last) : nil
     }
 
     package static var fields: some WireFields<Self> {
@@ -48,7 +50,9 @@ package struct AccountSecurity: Sendable, Equatable, WireRecord {
                 isGuest: $0.first, invitesEndedAt: $1.first, wasAdmin: $2.first, factor: $3, pendingSecret: $4,
                 resetLink: $5.first, earlierResetLinks: $5.second ?? [],
                 triesWithoutPassword: $2.second ?? WrongTries(),
-                removal: $1.second, isPublic: $0.second?.first == true, isSelfRegistered: $0.second?.second == true)
+                removal: $1.second, isPublic: $0.second?.first == true,
+                isSelfRegistered: $0.second?.second?.first == true,
+                origin: $0.second?.second?.second)
         }
     }
 
@@ -78,16 +82,24 @@ extension AccountRecord {
     package var isActiveAdmin: Bool { role == .admin && !disabled }
     package var isPersonWithPassword: Bool { !passwordHash.isEmpty && !profile.isBot }
     /// Whether a team's admin may make a reset link for this account. An operator always may.
-    package var allowsResetByAdmin: Bool { isPersonWithPassword && role == .user && !security.wasAdmin }
+    package var allowsResetByAdmin: Bool {
+        (isPersonWithPassword || isPlaceholder) && role == .user && !security.wasAdmin
+    }
 
     /// Whether an invite that this user has made still works.
     package func backs(_ invite: Invite) -> Bool {
         !disabled && !isGuest && invite.createdAt > security.invitesEndedAt ?? .min
     }
 
+    /// Returns when a reset link of this account expires: after a day, or after two weeks if it hands over a
+    /// placeholder.
+    package func expiry(of link: ResetLink) -> Int64 {
+        link.createdAt &+ (security.origin?.isUnclaimed == true ? 14 : 1) * 86_400_000_000
+    }
+
     /// Returns the reset link, unless it has expired or a change of this account has ended it.
     package func resetLink(validAt time: Int64) -> ResetLink? {
-        guard let link = security.resetLink, link.id != nil, time < link.expiresAt, link.floor == revocations.floor,
+        guard let link = security.resetLink, link.id != nil, time < expiry(of: link), link.floor == revocations.floor,
             !disabled, link.maker == nil || allowsResetByAdmin
         else { return nil }
         return link
@@ -114,8 +126,6 @@ package struct ResetLink: Sendable, Equatable, WireRecord {
     package var maker: UserID?
     var makersFloor: UInt64
     package var isUsed: Bool = false
-
-    package var expiresAt: Int64 { createdAt &+ 86_400_000_000 }
 
     package static var fields: some WireFields<Self> {
         FieldList(

@@ -21,6 +21,9 @@ package struct ChangeSecurityCommand: Sendable, Equatable, RevisedCommand, WireR
         case resetPassword(link: InviteID, hash: String)
         /// Decides whether customers may find the user.
         case isPublic(Bool)
+        /// Hands a placeholder over to an identity provider's user, named `issuer:subject`, by a reset link. This is
+        /// refused with `unknownInvite` if the link has ended, or the account is no placeholder.
+        case claim(link: InviteID, identity: String)
     }
 
     package var user: UserID
@@ -41,7 +44,12 @@ package struct ChangeSecurityCommand: Sendable, Equatable, RevisedCommand, WireR
     ]
     static var firstRevision: UInt16 { 5 }
     package static var needsIdentity: Bool { true }
-    package var neededVersion: UInt16 { if case .isPublic = change { PeerFrameCodec.roost2 } else { Self.since } }
+    package var neededVersion: UInt16 {
+        switch change {
+        case .isPublic, .claim: PeerFrameCodec.roost2
+        default: Self.since
+        }
+    }
     package var home: HomePartition { .of(user) }
     package static var fields: some WireFields<Self> { FieldList({ ($0.user, $0.change) }, Self.init) }
 
@@ -49,6 +57,9 @@ package struct ChangeSecurityCommand: Sendable, Equatable, RevisedCommand, WireR
         guard let former = state.account(user), !former.isDeleted else { return .rejected(.unknownUser) }
         var record = former
         if let refusal = apply(to: &record, at: state.time(at: stamp)) { return .rejected(refusal) }
+        record.noteClaim()
+        let isClaimed = record.security.origin != former.security.origin
+        if isClaimed { record.profile.revision += 1 }
         guard record != former else { return .done }
         state.write(record, into: &output)
         if record.revocations != former.revocations {
@@ -57,8 +68,11 @@ package struct ChangeSecurityCommand: Sendable, Equatable, RevisedCommand, WireR
             }
             output.tokensRevoked.append(UserRevocations(user: user, revocations: record.revocations))
         }
-        // Everybody can see who is a guest. All other changes are sent only to the user's own sessions.
-        if revision >= 6, record.isGuest != former.isGuest { state.oweTouch(of: user, cause: .profile, into: &output) }
+        // Everybody can see who is a guest or a placeholder. All other changes are sent only to the user's own
+        // sessions.
+        if revision >= 6, record.isGuest != former.isGuest || isClaimed {
+            state.oweTouch(of: user, cause: .profile, into: &output)
+        }
         return .done
     }
 
@@ -97,6 +111,11 @@ package struct ChangeSecurityCommand: Sendable, Equatable, RevisedCommand, WireR
             record.security.pendingSecret = nil
             record.dateRevocations(time)
             record.revocations.revokeAll()
+        case .claim(let id, let identity):
+            guard record.resetLink(validAt: time)?.id == id, record.isPlaceholder else { return .unknownInvite }
+            record.security.resetLink?.isUsed = true
+            record.security.resetLink?.id = nil
+            record.signOn = SignOn(linkedTo: identity)
         }
         return nil
     }
@@ -112,6 +131,7 @@ extension ChangeSecurityCommand.Change: WireValue {
         case endResetLink = 6
         case resetPassword = 7
         case isPublic = 8
+        case claim = 9
     }
 
     package func encode(into buffer: inout ByteBuffer) {
@@ -124,6 +144,7 @@ extension ChangeSecurityCommand.Change: WireValue {
         case .endResetLink: buffer.write(Kind.endResetLink)
         case .resetPassword(let link, let hash): buffer.write(Kind.resetPassword, link, hash)
         case .isPublic(let isPublic): buffer.write(Kind.isPublic, isPublic)
+        case .claim(let link, let identity): buffer.write(Kind.claim, link, identity)
         }
     }
 
@@ -137,6 +158,7 @@ extension ChangeSecurityCommand.Change: WireValue {
         case .endResetLink: self = .endResetLink
         case .resetPassword: self = try .resetPassword(link: buffer.read(), hash: buffer.read())
         case .isPublic: self = try .isPublic(buffer.read())
+        case .claim: self = try .claim(link: buffer.read(), identity: buffer.read())
         }
     }
 }

@@ -32,7 +32,7 @@ package struct SponsoredGroupRead: Sendable, Equatable, DeclaredRead, WireRecord
         let id = group.id
         let sponsor = group.sponsor
         guard let found = state.position(of: id).map({ state.conversations[$0] }), found.canBeJoined,
-            !found.access[sponsor].isBanned
+            !found.isClosed, !found.access[sponsor].isBanned
         else { return .answer(nil) }
         let mayAdd =
             state.refusal(ofManaging: id, by: sponsor) == nil

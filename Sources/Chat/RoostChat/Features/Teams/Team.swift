@@ -20,17 +20,20 @@ package struct Team: Sendable, Equatable, WireRecord, BinaryCodable {
     package var requiresFactor: Bool = false
     /// Whether the user of an identity provider needs an invite link to get an account.
     package var signOnNeedsInvite: Bool = false
+    /// Whether somebody who deletes their account may remove all their messages with it.
+    package var membersErase: Bool = false
 
     package static var fields: some WireFields<Self> {
         FieldList({
             (
-                $0.name, $0.logo, $0.isRegistrationOpen, $0.membersInvite, $0.defaultGroups,
+                $0.name, $0.logo, $0.isRegistrationOpen, WidenedFlag($0.membersInvite, $0.membersErase, unless: false),
+                $0.defaultGroups,
                 WidenedFlag($0.requiresFactor, $0.signOnNeedsInvite, unless: false)
             )
         }) {
             Self(
-                name: $0, logo: $1, isRegistrationOpen: $2, membersInvite: $3, defaultGroups: $4,
-                requiresFactor: $5.first, signOnNeedsInvite: $5.second == true)
+                name: $0, logo: $1, isRegistrationOpen: $2, membersInvite: $3.first, defaultGroups: $4,
+                requiresFactor: $5.first, signOnNeedsInvite: $5.second == true, membersErase: $3.second == true)
         }
     }
 

@@ -42,22 +42,24 @@ package struct ChangeTeamCommand: Sendable, Equatable, StoredCommand, WireRecord
     package var defaultGroups: [SponsoredGroup]?
     package var requiresFactor: Bool?
     package var signOnNeedsInvite: Bool?
+    package var membersErase: Bool?
 
     package static let nothing = ChangeTeamCommand()
 
     package static let tag = CommandTag(111, "changeTeam")
+    package var neededVersion: UInt16 { membersErase != nil ? PeerFrameCodec.roost2 : Self.since }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .first }
     package static var fields: some WireFields<Self> {
         FieldList({
             (
-                $0.name, $0.logo, $0.isRegistrationOpen, $0.membersInvite, $0.defaultGroups,
+                $0.name, $0.logo, $0.isRegistrationOpen, Widened($0.membersInvite, $0.membersErase), $0.defaultGroups,
                 Widened($0.requiresFactor, $0.signOnNeedsInvite)
             )
         }) {
             Self(
-                name: $0, logo: $1, isRegistrationOpen: $2, membersInvite: $3, defaultGroups: $4,
-                requiresFactor: $5.first, signOnNeedsInvite: $5.second)
+                name: $0, logo: $1, isRegistrationOpen: $2, membersInvite: $3.first, defaultGroups: $4,
+                requiresFactor: $5.first, signOnNeedsInvite: $5.second, membersErase: $3.second)
         }
     }
 
@@ -68,7 +70,8 @@ package struct ChangeTeamCommand: Sendable, Equatable, StoredCommand, WireRecord
             isRegistrationOpen: isRegistrationOpen ?? team.isRegistrationOpen,
             membersInvite: membersInvite ?? team.membersInvite, defaultGroups: defaultGroups ?? team.defaultGroups,
             requiresFactor: requiresFactor ?? team.requiresFactor,
-            signOnNeedsInvite: signOnNeedsInvite ?? team.signOnNeedsInvite)
+            signOnNeedsInvite: signOnNeedsInvite ?? team.signOnNeedsInvite,
+            membersErase: membersErase ?? team.membersErase)
         state.resident[Team.self].write(changed, into: &output)
         state.news.note(.team, at: state.appliedIndex)
         return .done

@@ -7,6 +7,7 @@ package struct ThreadRootRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID
     package var seq: UInt64
     package var user: UserID
+    package var rights: OpenGroupRights = .membership
 
     package init(conversation: ConversationID, seq: UInt64, user: UserID) {
         self.conversation = conversation
@@ -38,8 +39,9 @@ package struct ThreadRootRead: Sendable, Equatable, DeclaredRead, WireRecord {
             return .refuse(.noConversation(conversation))
         }
         let state = replica.state.conversations[position]
-        guard state.members.isCurrent(user) else { return .refuse(.notMember) }
-        let reader = ConversationReader(of: state, for: user, in: replica)
+        let browser = replica.browser(of: conversation, for: user, with: rights)
+        guard browser != nil || state.members.isCurrent(user) else { return .refuse(.notMember) }
+        let reader = browser ?? ConversationReader(of: state, for: user, in: replica)
         return .lookUp(for: user, .messages(in: [conversation])) { store -> Found? in
             let message = try store.message(seq, for: reader, isWhole: false)
             if let root = message?.details?.thread?.root {
@@ -66,6 +68,10 @@ package struct ThreadRead: Sendable, Equatable, DeclaredRead, WireRecord {
     static var tag: UInt8 { 201 }
     var home: HomePartition { root.home }
     var needs: StateNeeds { root.needs }
+    package var rights: OpenGroupRights {
+        get { root.rights }
+        set { root.rights = newValue }
+    }
     package static var fields: some WireFields<Self> { FieldList({ ($0.root, $0.blocked) }, Self.init) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<MemberThread> {
@@ -174,6 +180,10 @@ package struct ThreadHistoryRead: Sendable, Equatable, DeclaredRead, WireRecord 
     static var tag: UInt8 { 203 }
     var home: HomePartition { history.home }
     var needs: StateNeeds { history.needs }
+    package var rights: OpenGroupRights {
+        get { history.rights }
+        set { history.rights = newValue }
+    }
     package static var fields: some WireFields<Self> { FieldList({ ($0.history, $0.root) }, Self.init) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[Message]> {

@@ -19,8 +19,8 @@ package enum AccountCleanup: UInt8, Sendable, CaseIterable, WireTag {
 
 /// What may be changed of an account. Decided when applied, like every command.
 package enum AccountChange: Sendable, Equatable {
-    /// Disabling closes the account's sessions and revokes its tokens permanently. Enabling is refused as a `conflict` until
-    /// a `TeamRemoval` has finished.
+    /// Disabling closes the account's sessions and revokes its tokens permanently. Enabling is refused as a `conflict`
+    /// until a `TeamRemoval` has finished.
     case disabled(Bool)
     case hidesLastSeen(Bool)
     case hidesReceipts(Bool)
@@ -152,6 +152,7 @@ package struct ChangeAccountCommand: Sendable, Equatable, RevisedCommand, WireRe
             record.reachability = .nobody
             output.revoked.append(user)
         }
+        record.noteClaim()
         // All devices are signed out.
         if record.revocations.floor > former.revocations.floor {
             state.changeDevices(of: user, into: &output) { $0.signOut() }

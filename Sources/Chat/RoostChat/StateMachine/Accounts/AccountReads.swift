@@ -243,6 +243,8 @@ extension Person: WireValue {
         status = account.profile.status
         isGuest = account.isGuest
         isPublic = account.security.isPublic
+        // Only an account with an origin is marked, because older nodes cannot read the mark.
+        isPlaceholder = account.security.origin != nil && account.isPlaceholder
     }
 
     package func encode(into buffer: inout ByteBuffer) {
@@ -250,7 +252,7 @@ extension Person: WireValue {
         buffer.writeText(username)
         Widened(name, about).encode(into: &buffer)
         Widened(avatar, isBot ? true : nil).encode(into: &buffer)
-        let accessBits: UInt8 = (isGuest ? 16 : 0) | (isPublic ? 32 : 0)
+        let accessBits: UInt8 = (isGuest ? 16 : 0) | (isPublic ? 32 : 0) | (isPlaceholder ? 64 : 0)
         buffer.writeByte(
             (isDeleted ? 1 : 0) | (revision > 0 ? 2 : 0) | (isDisabled ? 4 : 0) | (status == nil ? 0 : 8) | accessBits)
         status?.encode(into: &buffer)
@@ -266,11 +268,12 @@ extension Person: WireValue {
         about = nameAndAbout.second
         avatar = avatarAndBot.first
         isBot = avatarAndBot.second == true
-        let bits: UInt8 = try buffer.readBits("flag", below: 64)
+        let bits: UInt8 = try buffer.readBits("flag", below: 128)
         if bits & 8 != 0 { status = try UserStatus(reading: &buffer) }
         isDisabled = bits & 4 != 0
         isGuest = bits & 16 != 0
         isPublic = bits & 32 != 0
+        isPlaceholder = bits & 64 != 0
         isDeleted = bits & 1 != 0
         revision = bits & 2 != 0 ? try buffer.readVarint() : 0
     }

@@ -15,8 +15,9 @@ package struct ChangeConversationCommand: Sendable, Equatable, RevisedCommand, W
     package var rules: RulesChange?
     /// The protocol version whose rules apply. From version 2 on, every change adds an event to the conversation, not
     /// only a change of name or avatar. Version 3 adds the description and version 4 the rule `membersAdd`, whose
-    /// changes add no event.
-    package var revision: UInt16 = 4
+    /// changes add no event. From version 7 on, making a group private ends the invites of those who may not invite.
+    package var revision: UInt16 = PeerFrameCodec.roost2
+    package var rights: OpenGroupRights = .membership
 
     package init(
         _ conversation: ConversationID, by actor: UserID, name: String?? = nil, avatar: String?? = nil,
@@ -34,8 +35,9 @@ package struct ChangeConversationCommand: Sendable, Equatable, RevisedCommand, W
     package static let tag = CommandTag(21, "changeConversation")
     static let revisions: [(version: UInt16, tag: CommandTag)] = [
         (2, CommandTag(145, "changeConversation2")), (3, CommandTag(216, "changeConversation3")),
-        (4, CommandTag(245, "changeConversation4")),
+        (4, CommandTag(245, "changeConversation4")), (7, CommandTag(174, "changeConversation7")),
     ]
+    package var neededVersion: UInt16 { rules?.isClosed != nil ? PeerFrameCodec.roost2 : Self.since }
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { .of(conversation) }
     package var loads: (conversation: ConversationID, user: UserID)? { (conversation, actor) }
@@ -64,6 +66,7 @@ package struct ChangeConversationCommand: Sendable, Equatable, RevisedCommand, W
             case .visibility: rules.visibility != formerRules.visibility
             case .history: rules.history != formerRules.history
             case .slowSeconds: rules.slowSeconds != formerRules.slowSeconds
+            case .closed: rules.isClosed != formerRules.isClosed
             }
         }
         if let description, description != state.conversations[position].description {
@@ -74,15 +77,17 @@ package struct ChangeConversationCommand: Sendable, Equatable, RevisedCommand, W
         if rules != formerRules {
             state.write(RulesRow(conversation: conversation, rules: rules), at: position, into: &output)
         }
-        if formerRules.membersAdd, !rules.membersAdd {
+        let turnsPrivate = changed.contains(.visibility) && rules.visibility == .private
+        // A team's admin must not get into a private group by a link that they made while it was open.
+        if formerRules.membersAdd && !rules.membersAdd || turnsPrivate && revision >= 7 {
             for invite in state.invites(to: conversation) {
-                guard let creator = invite.creator, state.refusal(ofManaging: conversation, by: creator) != nil else {
-                    continue
-                }
+                guard let creator = invite.creator, state.refusal(ofManaging: conversation, by: creator) != nil,
+                    !state.mayInvite(creator, to: conversation)
+                else { continue }
                 state.delete(invite, to: conversation, into: &output)
             }
         }
-        if changed.contains(.visibility), rules.visibility == .private {
+        if turnsPrivate {
             // Strangers may have joined while the group was open. Writing in a conversation makes a member a contact of
             // the others, who may then see their presence. From now on, only new messages have that effect.
             for user in state.conversations[position].members.forgetWriting() {
@@ -106,11 +111,17 @@ package struct ChangeConversationCommand: Sendable, Equatable, RevisedCommand, W
     }
 
     private func refusal(in conversation: ConversationState, _ limits: StateLimits) -> Rejection? {
-        guard let role = conversation.members.role(of: actor) else { return .notMember }
+        guard let role = conversation.role(of: actor, with: rights) else { return .notMember }
         // A direct conversation has no name or rules of its own, and either member may set its message lifetime.
         let isOfGroup = name != nil || avatar != nil || description != nil || rules != nil
         guard conversation.isDirect ? !isOfGroup : role != .member else { return .notAllowed }
         if conversation.isDirect, conversation.members.isShown(0, toWhoBlocked: actor) { return .notAllowed }
+        let former = conversation.access.rules
+        let wanted = rules?.applied(to: former) ?? former
+        let changesAccess = wanted.visibility != former.visibility || wanted.history != former.history
+        // The group's own owner and admins decide who can read it, even while it is closed.
+        if changesAccess, conversation.members.role(of: actor) ?? .member == .member { return .notAllowed }
+        if former.isClosed, wanted.isClosed, changesMoreThanAccess(of: conversation) { return .closed }
         guard ttl.map({ $0 == 0 || MessageDetails.allowedTTL.contains($0) }) ?? true,
             (name.flatMap(\.self)?.utf8.count ?? 0) <= limits.nameBytes,
             (avatar.flatMap(\.self)?.utf8.count ?? 0) <= StateLimits.avatarBytes,
@@ -118,6 +129,14 @@ package struct ChangeConversationCommand: Sendable, Equatable, RevisedCommand, W
             rules?.slowSeconds ?? 0 <= ConversationRules.maxSlowSeconds
         else { return .invalid }
         return nil
+    }
+
+    private func changesMoreThanAccess(of conversation: ConversationState) -> Bool {
+        func differs<Value: Equatable>(_ new: Value?, _ old: Value) -> Bool { new.map { $0 != old } ?? false }
+        let former = conversation.access.rules
+        return differs(name, conversation.name) || differs(avatar, conversation.avatar)
+            || differs(description, conversation.description) || differs(ttl, conversation.ttl)
+            || differs(rules?.slowSeconds, former.slowSeconds) || differs(rules?.membersAdd, former.membersAdd)
     }
 
     /// Returns what the compacted log keeps of this entry. The tables hold the event's details, so only the ids are

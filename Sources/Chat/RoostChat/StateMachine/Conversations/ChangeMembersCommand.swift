@@ -14,6 +14,7 @@ package struct ChangeMembersCommand: Sendable, Equatable, RevisedCommand, WireRe
     /// The members who should not inherit. They are not encoded with this command, but with the `HandOverCommand` that
     /// wraps it.
     var unfitHeirs = UnfitHeirs()
+    package var rights: OpenGroupRights = .membership
     package init(conversation: ConversationID, actor: UserID, users: [UserID], action: MembershipAction) {
         self.conversation = conversation
         self.actor = actor
@@ -59,7 +60,7 @@ package struct ChangeMembersCommand: Sendable, Equatable, RevisedCommand, WireRe
         let conversation = state.conversations[position]
         let users = users.sortedOnce
         let leaving = action == .remove && users == [actor]
-        guard let role = isByOperator ? .owner : conversation.members.role(of: actor) else {
+        guard let role = isByOperator ? .owner : conversation.role(of: actor, with: rights) else {
             let left = leaving && conversation.members.isCurrentOrFormer(actor)
             return left ? .done : .rejected(.notMember)
         }

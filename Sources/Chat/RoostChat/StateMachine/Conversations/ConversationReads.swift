@@ -7,6 +7,7 @@ package import RoostProtocol
 package struct ConversationRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID
     package var viewer: UserID?
+    package var rights: OpenGroupRights = .membership
     package init(_ conversation: ConversationID, for viewer: UserID?) {
         self.conversation = conversation
         self.viewer = viewer
@@ -20,7 +21,12 @@ package struct ConversationRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package func answer(in replica: ReplicaView) -> ReadStep<ConversationSnapshot?> {
         guard let found = replica.state.conversation(conversation, for: viewer) else { return .answer(nil) }
         guard let viewer else { return .answer(found) }
-        guard replica.state.isMember(viewer, of: conversation) else { return .refuse(.notMember) }
+        guard replica.state.isMember(viewer, of: conversation) else {
+            guard replica.state.isManaged(conversation, with: rights) else { return .refuse(.notMember) }
+            var outline = found
+            outline.members = found.members.map(\.withoutMarks)
+            return .answer(outline)
+        }
         return replica.describe([found], for: viewer).then { .answer($0.first) }
     }
 }
@@ -153,7 +159,7 @@ package struct ConversationCountRead: Sendable, Equatable, DeclaredRead, WireRec
     }
 }
 
-/// Returns a page of a conversation's members. The viewer must be a member.
+/// Returns a page of a conversation's members. The viewer must be a member, or manage it for the team.
 package struct MembersRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var conversation: ConversationID
     package var viewer: UserID
@@ -162,6 +168,7 @@ package struct MembersRead: Sendable, Equatable, DeclaredRead, WireRecord {
     /// The seq of a message whose receipts are wanted. Members to whom that message was not sent are reported as having
     /// received and read nothing.
     package var seq: UInt64?
+    package var rights: OpenGroupRights = .membership
     package init(of conversation: ConversationID, for viewer: UserID, after: UserID?, limit: UInt32, seq: UInt64? = nil)
     {
         self.conversation = conversation
@@ -181,18 +188,17 @@ package struct MembersRead: Sendable, Equatable, DeclaredRead, WireRecord {
     }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[MemberSnapshot]?> {
-        guard replica.state.isMember(viewer, of: conversation) else {
+        let isMember = replica.state.isMember(viewer, of: conversation)
+        guard isMember || replica.state.isManaged(conversation, with: rights) else {
             return replica.state.lastSeq(of: conversation) == nil ? .answer(nil) : .refuse(.notMember)
         }
         let limit = min(Int(limit), ReadLimits.members)
         var members = replica.state.members(of: conversation, after: after, limit: limit, for: viewer)
+        guard isMember else { return .answer(members.map(\.withoutMarks)) }
         guard let seq else { return .answer(members) }
         for place in members.indices {
             let wasSent = replica.state.readableRanges(members[place].user, conversation).contains { $0.contains(seq) }
-            if !wasSent {
-                members[place].delivered = 0
-                members[place].read = 0
-            }
+            if !wasSent { members[place] = members[place].withoutMarks }
         }
         return .answer(members)
     }

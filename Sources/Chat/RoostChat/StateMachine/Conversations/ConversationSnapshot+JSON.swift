@@ -23,6 +23,8 @@ extension JSONText {
             $0.field("history", rules.history.name)
             $0.field("slow_seconds", rules.slowSeconds)
             $0.field("members_add", rules.membersAdd)
+            if rules.isClosed { $0.field("closed", true) }
+            if conversation.isGroupChat { $0.field("group_chat", true) }
             $0.field("silenced_until", microseconds: conversation.access?.silencedUntil)
             $0.field("created_at", time: conversation.createdAt)
             $0.field("last_seq", conversation.lastSeq)
@@ -44,7 +46,10 @@ extension JSONText {
             $0.field("thread_unread", threads.unread.messages)
             $0.field("thread_mentions", threads.unread.mentions)
             $0.field("total_unread", reading.unread + threads.onlyInThreads)
-            let priority = threads.priorityUnread(besideMentions: reading.mentions)
+            let countsAll = conversation.isGroupChat && conversation.settings.notify == nil
+            let priority =
+                countsAll
+                ? reading.unread + threads.onlyInThreads : threads.priorityUnread(besideMentions: reading.mentions)
             if priority > 0, !conversation.id.isDerived { $0.field("priority_unread", priority) }
             if let counts = details?.scheduled, counts != ScheduledCounts() { $0.field("scheduled", counts) }
             $0.field("last_message", reading.lastMessage)

@@ -11,6 +11,8 @@ package struct MemberSnapshot: Sendable, Equatable {
     package var delivered: UInt64 = 0
     /// The highest seq that the member has read.
     package var read: UInt64 = 0
+
+    var withoutMarks: MemberSnapshot { MemberSnapshot(user: user, role: role, current: current) }
 }
 
 /// A conversation as the leader of its partition describes it to one viewer.

@@ -16,6 +16,7 @@ package struct GroupSetup: Sendable, Equatable, WireRecord, BinaryCodable {
     package var isDefault: Bool { description == nil && initialRules == ConversationRules() }
     var isValid: Bool {
         DescriptionRow.allows(description) && initialRules.slowSeconds <= ConversationRules.maxSlowSeconds
+            && rules.isClosed == nil
     }
 
     fileprivate var initialRules: ConversationRules { rules.applied(to: ConversationRules()) }

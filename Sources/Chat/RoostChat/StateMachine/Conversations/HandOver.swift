@@ -8,6 +8,11 @@ package struct HandOverCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var change: ChangeMembersCommand
     package var unfitHeirs: UnfitHeirs
 
+    package var rights: OpenGroupRights {
+        get { change.rights }
+        set { change.rights = newValue }
+    }
+
     package static let tag = CommandTag(244, "handOver")
     package static var needsIdentity: Bool { true }
     package var home: HomePartition { change.home }

@@ -63,6 +63,7 @@ extension PartitionState {
     func refusal(ofAdding users: [UserID], by role: MemberRole, to conversation: ConversationState) -> Rejection? {
         guard !conversation.isDeleted else { return .unknownConversation }
         guard role != .member || conversation.access.rules.membersAdd else { return .notAllowed }
+        guard !conversation.isClosed else { return .closed }
         let members = conversation.members
         let added = users.filter { !members.isCurrent($0) }
         if added.contains(where: { conversation.access[$0].isBanned }), !limits.planted.contains(.banIgnored) {

@@ -141,7 +141,7 @@ extension PartitionState {
     /// In a channel, only the owner and admins post.
     package func mayPost(_ user: UserID, in conversation: ConversationID) -> Bool {
         viewing(conversation, as: user) { found in
-            found.members.role(of: user).map { found.type != .channel || $0 != .member }
+            found.members.role(of: user).map { !found.isClosed && (found.type != .channel || $0 != .member) }
         } ?? false
     }
 

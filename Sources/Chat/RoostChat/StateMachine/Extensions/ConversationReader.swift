@@ -23,6 +23,8 @@ package struct ConversationReader: Sendable {
     /// Whether the conversation has a thread.
     package private(set) var hasReplies: Bool = false
     private(set) var isDirect: Bool = false
+    /// No message of the conversation was sent later than this time.
+    package private(set) var activeAt: Int64 = .max
 
     /// Creates the view of a user who can read these ranges, and who has nothing unread.
     package init(
@@ -50,9 +52,29 @@ package struct ConversationReader: Sendable {
         changesEnd = state.members.changesEnd(for: user)
         hasReplies = state.lastReplySeq > 0
         isDirect = state.isDirect
+        activeAt = state.activeAt
         // A former member must not learn how far the conversation has come since.
         maxRevision = state.members.isCurrent(user) ? .max : changesEnd &+ 1
     }
+
+    /// Creates the view of somebody who reads an open group without being a member. Nothing is unread for them, and
+    /// what they deleted for themselves as a member stays hidden.
+    init(browsing state: ConversationState, for user: UserID, in replica: ReplicaView) {
+        let settings = state.members.settings(of: user)
+        let start = max(state.retention.floor, settings.clearedTo)
+        self.init(
+            user, reading: start < state.lastSeq ? [SeqRange(after: start, through: state.lastSeq)] : [], of: state.id,
+            in: replica.partition, at: replica.time)
+        received = SeqRange(after: state.lastSeq, through: state.lastSeq)
+        read = state.lastSeq
+        hidden = settings.hidden
+        changesEnd = .max
+        maxRevision = .max
+        hasReplies = state.lastReplySeq > 0
+        activeAt = state.activeAt
+    }
+
+    func canRead(_ seq: UInt64) -> Bool { history.contains { $0.contains(seq) } && !hidden.contains(seq) }
 
     /// Returns a query for the messages in the range as they are shown to this user, oldest first.
     package func messages(in range: SeqRange, limit: Int, maxBytes: Int = .max) -> MessageQuery {

@@ -19,8 +19,29 @@ package indirect enum Command: Sendable {
         return command as? Kind
     }
 
+    package var rights: OpenGroupRights {
+        switch self {
+        case .send(let send): send.rights
+        case .other(let command): command.rights
+        }
+    }
+
+    /// Returns the command for an actor with these rights, if it is of a kind that heeds them.
+    package func with(_ rights: OpenGroupRights) -> Command {
+        switch self {
+        case .send(var send):
+            send.rights = rights
+            return .send(send)
+        case .other(var command):
+            command.rights = rights
+            return .other(command)
+        }
+    }
+
     /// The protocol version that a node must speak to apply it.
-    package var since: UInt16 { stored?.form.since ?? PeerFrameCodec.oldest }
+    package var since: UInt16 {
+        max(stored?.form.since ?? 0, rights == .membership ? PeerFrameCodec.oldest : PeerFrameCodec.roost2)
+    }
     /// The oldest protocol version in which it can be proposed, if only by former rules.
     package var oldestVersion: UInt16 { stored?.neededVersion ?? PeerFrameCodec.oldest }
 
@@ -43,6 +64,7 @@ package indirect enum Command: Sendable {
     /// The command for a cluster that speaks `version`: by its former rules while some node does not know the revised
     /// ones. Nil if it has to wait for the upgrade.
     package func spoken(in version: UInt16) -> Command? {
+        if version < PeerFrameCodec.roost2, rights != .membership { return with(.membership).spoken(in: version) }
         if version < PeerFrameCodec.roost2, var send = sending, send.details?.thread?.reachesAll == true {
             send.details?.thread?.reachesAll = false
             return .send(send)
@@ -82,6 +104,7 @@ extension StoredCommand {
 
 extension Command: WireValue, BinaryCodable {
     package func encode(into buffer: inout ByteBuffer) {
+        rights.encodeAsPrefix(into: &buffer)
         switch self {
         case .send(let send): send.encodeWithTag(into: &buffer)
         case .other(let command):
@@ -93,7 +116,20 @@ extension Command: WireValue, BinaryCodable {
     }
 
     package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
-        switch try buffer.readTag("command", as: ListedCommand.self) {
+        let first = try buffer.readTag("command", as: ListedCommand.self)
+        guard case .rights = first else {
+            try self.init(reading: &buffer, as: first)
+            return
+        }
+        let rights: OpenGroupRights = try buffer.read()
+        let listed = try buffer.readTag("command", as: ListedCommand.self)
+        self = try Command(reading: &buffer, as: listed).with(rights)
+        guard self.rights != .membership else { throw .invalid("rights") }
+    }
+
+    private init(reading buffer: inout some WireSource, as listed: ListedCommand) throws(PeerCodecError) {
+        switch listed {
+        case .rights: throw .invalid("rights")
         case .send(let tag): self = .send(try SendCommand(reading: &buffer, after: tag))
         case .other(_, let kind): self = .other(try kind.init(reading: &buffer))
         case .revised(_, let kind, let version): self = .other(try kind.init(reading: &buffer).revised(for: version))
@@ -106,9 +142,11 @@ private enum ListedCommand: RawRepresentable, CustomStringConvertible {
     case send(SendCommand.Tag)
     case other(CommandTag, any StoredCommand.Type)
     case revised(CommandTag, any RevisedCommand.Type, version: UInt16)
+    case rights
 
     private static let byNumber: [ListedCommand?] = {
         var listed = [ListedCommand?](repeating: nil, count: 256)
+        listed[Int(OpenGroupRights.prefix)] = .rights
         for kind in Features.commands {
             guard let revised = kind as? any RevisedCommand.Type else {
                 listed[Int(kind.tag.number)] = .other(kind.tag, kind)
@@ -130,6 +168,7 @@ private enum ListedCommand: RawRepresentable, CustomStringConvertible {
 
     var rawValue: UInt8 {
         switch self {
+        case .rights: OpenGroupRights.prefix
         case .send(let tag): tag.rawValue
         case .other(let tag, _), .revised(let tag, _, _): tag.number
         }
@@ -137,6 +176,7 @@ private enum ListedCommand: RawRepresentable, CustomStringConvertible {
 
     var description: String {
         switch self {
+        case .rights: "rights"
         case .send(let tag): "\(tag)"
         case .other(let tag, _), .revised(let tag, _, _): "\(tag.name)"
         }

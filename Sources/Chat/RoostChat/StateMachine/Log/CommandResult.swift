@@ -39,6 +39,7 @@ package enum Rejection: UInt8, Sendable, Error, CaseIterable {
     case inviteEnded = 141
     case banned = 142
     case silenced = 143
+    case closed = 144
     /// What the change is about has ended.
     case ended = 200
     /// The server has written the message.
@@ -79,6 +80,7 @@ package enum Rejection: UInt8, Sendable, Error, CaseIterable {
         case .unknownInvite, .inviteEnded: (.invalidField, "there is no such invite")
         case .banned: (.notAllowed, "you are banned from this conversation")
         case .silenced: (.notAllowed, "you are silenced in this conversation")
+        case .closed: (.notAllowed, "this group is closed: its owner or an admin can reopen it")
         case .ended: (.notAllowed, "seq: this has ended")
         case .notEditable: (.notAllowed, "seq: the server has written this message, so it cannot be edited")
         case .textChanged: (.notAllowed, "question: it has been edited meanwhile. Show the new one, and ask again")

@@ -34,6 +34,9 @@ package protocol StoredCommand: WireValue, Sendable, Equatable {
     /// The send that the command prepares for later, such as a scheduled message. The command is refused with
     /// `idReused` if a message already has that send's id.
     var plannedSend: SendCommand? { get }
+    /// The actor's rights in open groups. Only a command that stores this property can have any. It is not among the
+    /// command's fields, because `Command` encodes it.
+    var rights: OpenGroupRights { get set }
 
     /// Decides the command from the state and its own fields alone. `stamp` is the timestamp that orders its entry, and
     /// may lie in the future. To set or judge a deadline, use `state.time(at: stamp)`.
@@ -61,6 +64,10 @@ extension StoredCommand {
     package var extendedConversation: ConversationID? { nil }
     package var entrants: (conversation: ConversationID, users: [UserID])? { nil }
     package var plannedSend: SendCommand? { nil }
+    package var rights: OpenGroupRights {
+        get { .membership }
+        set {}
+    }
     package func earlyAnswer(in state: PartitionState, at now: Int64) -> CommandResult? { nil }
     package var stripped: Self? { nil }
 

@@ -11,6 +11,7 @@ package struct HistoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var skip: UInt32
     package var limit: UInt32
     package var selection: MessageSelection?
+    package var rights: OpenGroupRights = .membership
     package init(
         of conversation: ConversationID, for user: UserID, before: UInt64?, after: UInt64?, skip: UInt32 = 0,
         limit: UInt32, selection: MessageSelection? = nil
@@ -40,11 +41,14 @@ package struct HistoryRead: Sendable, Equatable, DeclaredRead, WireRecord {
         in replica: ReplicaView, paging: @escaping @Sendable (any ChatStore, MessageQuery) throws -> MessagePage
     ) -> ReadStep<[Message]> {
         let state = replica.state
-        guard let reader = replica.reader(of: conversation, for: user) else {
+        let browser = replica.browser(of: conversation, for: user, with: rights)
+        guard let reader = browser ?? replica.reader(of: conversation, for: user) else {
             return .refuse(.noConversation(conversation))
         }
-        guard !state.readableRanges(user, conversation).isEmpty else { return .refuse(.notMember) }
-        let ranges = state.history(for: user, of: conversation, after: after ?? 0)
+        guard browser != nil || !state.readableRanges(user, conversation).isEmpty else { return .refuse(.notMember) }
+        let ranges =
+            browser?.history.map { SeqRange(after: max($0.after, after ?? 0), through: $0.through) }
+            ?? state.history(for: user, of: conversation, after: after ?? 0)
         let floor = state.retention(of: conversation).floor
         let descending = after == nil
         return .lookUp(for: user, .messages(in: [conversation])) { store in

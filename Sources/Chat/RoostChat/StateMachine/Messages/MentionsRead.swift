@@ -19,6 +19,10 @@ package struct MentionsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     static var tag: UInt8 { 220 }
     var home: HomePartition { history.home }
     var needs: StateNeeds { history.needs }
+    package var rights: OpenGroupRights {
+        get { history.rights }
+        set { history.rights = newValue }
+    }
     package static var fields: some WireFields<Self> { FieldList({ ($0.history, $0.line, $0.blocked) }, Self.init) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[Message]> {

@@ -77,11 +77,14 @@ extension PartitionState {
         }
         // Former members may still delete for themselves what they can read.
         let mayHide = change.kind == .hide && conversation.members.isCurrentOrFormer(command.sender)
-        guard let role = conversation.members.role(of: command.sender) ?? (mayHide ? .member : nil) else {
+        // A team's admin may delete any message of an open group. For other changes, they must have joined it.
+        let isTakeDown = change.kind == .delete && conversation.isManaged(with: command.rights)
+        let rights = isTakeDown || conversation.members.isCurrent(command.sender) ? command.rights : .membership
+        guard let role = conversation.role(of: command.sender, with: rights) ?? (mayHide ? .member : nil) else {
             return .notMember
         }
         guard let message, message.change == nil, message.state?.isDeleted != true || change.kind == .hide,
-            conversation.canRead(command.sender, change.target)
+            isTakeDown || conversation.canRead(command.sender, change.target)
         else { return .unknownMessage }
         // A blocked user must not reach the other through edits or reactions either.
         if conversation.isDirect, change.kind != .hide,
@@ -90,6 +93,7 @@ extension PartitionState {
             return .notAllowed
         }
         let isRemoval = change.kind == .delete || change.kind == .hide
+        if !isRemoval, conversation.isClosed { return .closed }
         // As with a message, the sender's other devices would not get it.
         if !isRemoval, conversation.members.settings(of: command.sender).hiddenAbove != nil { return .blocked }
         if !isRemoval, conversation.access[command.sender].isSilenced(at: now) { return .silenced }

@@ -118,9 +118,11 @@ extension PartitionState {
         // A direct message must never end up in a group that has taken its conversation's id.
         if command.peer != nil && !isDirect { return .conflict }
         let members = conversations[position].members
+        let closure: Rejection? = conversations[position].isClosed ? .closed : nil
         guard let role = members.role(of: command.sender) else {
-            return isHook(command.sender, of: conversations[position]) ? nil : .notMember
+            return isHook(command.sender, of: conversations[position]) ? closure : .notMember
         }
+        if let closure { return closure }
         if let seq = command.details?.replyTo, !canRead(command.sender, command.conversation, seq) {
             return .unknownMessage
         }
@@ -208,7 +210,8 @@ extension PartitionState {
         return result
     }
 
-    /// A message without a time to live of its own has that of its conversation. A capped one has the shorter of the two.
+    /// A message without a time to live of its own has that of its conversation. A capped one has the shorter of the
+    /// two.
     private func details(of command: SendCommand, at position: Int) -> MessageDetails? {
         let ttl = conversations[position].ttl
         guard ttl > 0, command.change == nil, command.importedTime == nil,

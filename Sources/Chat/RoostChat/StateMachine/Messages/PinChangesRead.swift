@@ -10,6 +10,10 @@ package struct PinChangesRead: Sendable, Equatable, DeclaredRead, WireRecord {
     static var tag: UInt8 { 221 }
     var home: HomePartition { history.home }
     var needs: StateNeeds { history.needs }
+    package var rights: OpenGroupRights {
+        get { history.rights }
+        set { history.rights = newValue }
+    }
     package static var fields: some WireFields<Self> { FieldList({ $0.history }, Self.init) }
 
     package func answer(in replica: ReplicaView) -> ReadStep<[Message]> {

@@ -45,6 +45,8 @@ package struct SendCommand: Sendable, Equatable {
     package var importedTime: Int64?
     /// Whether the sender wants a shorter `ttl` of the conversation to replace the message's own.
     package var yieldsToTimer: Bool = false
+    /// Only the leader heeds these rights, when it decides a change. It leaves them out of the log.
+    package var rights: OpenGroupRights = .membership
     /// The last seq that the sender had when they wrote this message. Nil stands for everything before it.
     package var readSeq: UInt64?
     package init(

@@ -6,6 +6,9 @@ package import RoostCore
 package protocol PartitionRead: Sendable, Equatable, WireValue {
     associatedtype Answer: Sendable, WireValue
     var request: ReadRequest { get }
+    /// The reader's rights in open groups. Only a read that stores this property can have any. It is not among the
+    /// read's fields, because `ReadRequest` encodes it.
+    var rights: OpenGroupRights { get set }
     func answer(in replica: ReplicaView) -> ReadStep<Answer>
 }
 
@@ -13,6 +16,18 @@ package protocol PartitionRead: Sendable, Equatable, WireValue {
 package typealias ReadAnswer = Result<ByteBuffer, Rejection>
 
 extension PartitionRead {
+    package var rights: OpenGroupRights {
+        get { .membership }
+        set {}
+    }
+
+    /// Returns the read for a reader with these rights, if it is of a kind that heeds them.
+    package func with(_ rights: OpenGroupRights) -> Self {
+        var read = self
+        read.rights = rights
+        return read
+    }
+
     package func answer(_ answer: Answer) -> ReadAnswer {
         // This is large enough for most answers, to avoid regrowing.
         var buffer = ByteBufferAllocator().buffer(capacity: 1_024)
@@ -38,7 +53,8 @@ extension PartitionRead {
 protocol DeclaredRead: PartitionRead {
     /// The first byte of an encoded read. Never reuse a number.
     static var tag: UInt8 { get }
-    /// The protocol version that introduced it, if that is not the oldest. It is sent only once every node speaks that version.
+    /// The protocol version that introduced it, if that is not the oldest. It is sent only once every node speaks that
+    /// version.
     static var since: UInt16 { get }
     /// Whether `roost backup` and `roost export` may ask it through the admin port.
     static var isExport: Bool { get }
@@ -88,6 +104,12 @@ package struct ReadRequest: Sendable, Equatable, CustomStringConvertible {
     package var needs: StateNeeds { declared.needs }
     package var description: String { "\(declared)" }
 
+    /// Returns the read for a cluster that speaks `version`, or nil if it has to wait for the upgrade.
+    package func spoken(in version: UInt16) -> ReadRequest? {
+        guard since <= version else { return nil }
+        return version < PeerFrameCodec.roost2 ? ReadRequest(declared: declared.with(.membership)) : self
+    }
+
     /// Nil if it does not follow from the read.
     package func partition(count: Int) -> PartitionID? { declared.home.among(count) }
     package func audience(in state: PartitionState) -> ReadAudience { declared.audience(in: state) }
@@ -120,12 +142,32 @@ extension ReadRequest: WireValue, BinaryCodable {
     package func encode(into buffer: inout ByteBuffer) {
         let kind = type(of: declared)
         assert(ReadTag(rawValue: kind.tag)?.kind == kind, "no feature lists \(kind), or its tag is taken")
+        declared.rights.encodeAsPrefix(into: &buffer)
         buffer.writeByte(kind.tag)
         declared.encode(into: &buffer)
     }
 
     @specialized(where Source == ByteBuffer)
     package init<Source: WireSource>(reading buffer: inout Source) throws(PeerCodecError) {
-        declared = try buffer.readTag("read", as: ReadTag.self).kind.init(reading: &buffer)
+        if let tag = try buffer.readTag("read", as: FirstByte.self).tag {
+            declared = try tag.kind.init(reading: &buffer)
+            return
+        }
+        let rights: OpenGroupRights = try buffer.read()
+        declared = try buffer.readTag("read", as: ReadTag.self).kind.init(reading: &buffer).with(rights)
+        guard declared.rights != .membership else { throw .invalid("rights") }
+    }
+
+    /// The first byte of an encoded read.
+    private struct FirstByte: RawRepresentable, CustomStringConvertible {
+        /// The read's tag, or nil if the reader's rights come first.
+        let tag: ReadTag?
+        var rawValue: UInt8 { tag?.rawValue ?? OpenGroupRights.prefix }
+        var description: String { tag?.description ?? "rights" }
+
+        init?(rawValue: UInt8) {
+            tag = ReadTag(rawValue: rawValue)
+            guard tag != nil || rawValue == OpenGroupRights.prefix else { return nil }
+        }
     }
 }

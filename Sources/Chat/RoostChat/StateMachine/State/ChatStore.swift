@@ -60,6 +60,8 @@ package protocol ChatStore: FeatureStores, SnapshotSource, Sendable {
     ) throws(StoreError) -> [UserID]
     /// Returns the messages that contain the query's words, as far as they are in the search index.
     func search(_ query: SearchQuery) throws(StoreError) -> SearchPage
+    /// Returns the partition's open groups, without most of those that have no message with the query's words.
+    func openGroups(mayMatch query: SearchQuery) throws(StoreError) -> [ConversationID]
     /// Adds up to about `maxBytes` of text from the query's conversations to the search index.
     func indexMessages(for query: SearchQuery, maxBytes: Int) throws(StoreError)
     /// Returns a page of accounts, ordered by id.

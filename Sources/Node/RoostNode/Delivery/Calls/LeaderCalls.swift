@@ -60,7 +60,7 @@ final class LeaderCalls: NodePart {
             ProposedCommand(call: isIdentified ? nextIdentity(in: partition) : nil, command).encode(into: &buffer)
             body = .propose(buffer)
         case .read(let request):
-            guard request.since <= links.spoken else { return refuseLater(completion) }
+            guard let request = request.spoken(in: links.spoken) else { return refuseLater(completion) }
             body = .read(request)
         }
         if patience == .skipsLeaderless, streams.isLeaderless(partition) { return refuseLater(completion) }
@@ -201,7 +201,8 @@ final class LeaderCalls: NodePart {
             if calls.outOfOrder(result.id) == nil { giveUp([result.id]) }
         case .applied(let answer):
             guard let call = calls.remove(result.id) else { return }
-            // A call that went to several leaders may have a copy that still commits, so one refusal does not settle it.
+            // A call that went to several leaders may have a copy that still commits, so one refusal does not settle
+            // it.
             if call.isScattered, case .rejected = answer { return call.completion(.unavailable) }
             call.completion(.applied(answer))
         case .notLeader(let hint):

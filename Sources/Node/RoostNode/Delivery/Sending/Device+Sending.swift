@@ -109,11 +109,17 @@ extension Device {
 
     private func propose(_ send: SendCommand, _ ticket: SendQueue.Ticket) {
         let command = Command.send(send)
+        let retry = send.change == nil || send.conversation.isDerived ? nil : request.retryAsTeamAdmin
         let call = node.onCore {
             $0.leaders.call(
                 .propose(command), remade: { [weak self] command in self?.onCore { $0.sends.rebased(command) } }
             ) { [weak self] outcome in
-                self?.feedSends { $0.decided(ticket, outcome.result, now: $1) }
+                let result = outcome.result
+                guard let retry, result == .rejected(.notAllowed) || result == .rejected(.notMember) else {
+                    self?.feedSends { $0.decided(ticket, result, now: $1) }
+                    return
+                }
+                retry(send) { [weak self] second in self?.feedSends { $0.decided(ticket, second ?? result, now: $1) } }
             }
         }
         sends.noteCall(call, of: ticket)

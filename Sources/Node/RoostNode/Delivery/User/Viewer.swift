@@ -1,3 +1,4 @@
+package import RoostChat
 package import RoostCore
 internal import RoostModel
 internal import RoostProtocol
@@ -18,6 +19,9 @@ package struct Viewer: Sendable, Equatable {
         self.isGuest = isGuest
         self.hasBackEndToken = hasBackEndToken
     }
+
+    /// What the user may read of open groups that they have not joined.
+    package var rights: OpenGroupRights { isGuest ? .membership : .browse }
 
     /// Returns whether the user is a guest or may be a customer. Nobody is hidden from other users.
     package func mayBeRestricted(by auth: AuthConfig) -> Bool {

@@ -122,6 +122,7 @@ extension Partition {
         guard let last = batch.changes.last, let message = stored.message else { return batch.overriding }
         var command = last.completed(for: message, hasExpired: hasExpired)
         command.change?.author = message.sender
+        command.rights = .membership
         command.changeTerms { $0 = batch.terms }
         command.noteTotals(of: message)
         if let tally = last.change?.kind.tally {

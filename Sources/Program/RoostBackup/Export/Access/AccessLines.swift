@@ -64,6 +64,7 @@ extension ConversationLine {
             history = access.rules.history.name
             slowSeconds = access.rules.slowSeconds
             if access.rules.membersAdd { membersAdd = true }
+            if access.rules.isClosed { closed = true }
         }
         let items = access.invites.map { InviteLine($0) }
         let restricted = access.restrictions.map {
@@ -80,6 +81,7 @@ extension ConversationLine {
             visibility: try choice(visibility ?? "private", "visibility"),
             history: try choice(history ?? "joined", "history"), slowSeconds: slowSeconds ?? 0)
         access.rules.membersAdd = membersAdd == true
+        access.rules.isClosed = closed == true
         try require(invites?.contains { $0.guest == true } != true, "invites: only a sign_up_invite can have guest")
         access.invites = try (invites ?? []).map { try $0.invite() }
         access.restrictions = try (restrictions ?? []).map {

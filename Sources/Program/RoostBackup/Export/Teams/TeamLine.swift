@@ -25,6 +25,7 @@ struct TeamLine: ExportLine, Equatable {
     var defaultGroups: [DefaultGroup]?
     var requireTotp: Bool?
     var signOnNeedsInvite: Bool?
+    var membersErase: Bool?
 
     init(_ team: Team) {
         name = team.name
@@ -33,6 +34,7 @@ struct TeamLine: ExportLine, Equatable {
         membersInvite = team.membersInvite
         requireTotp = team.requiresFactor
         if team.signOnNeedsInvite { signOnNeedsInvite = true }
+        if team.membersErase { membersErase = true }
         defaultGroups = team.defaultGroups.map {
             DefaultGroup(conversationId: $0.id.description, addedBy: $0.sponsor.description)
         }
@@ -46,6 +48,7 @@ struct TeamLine: ExportLine, Equatable {
         team.membersInvite = membersInvite == true
         team.requiresFactor = requireTotp == true
         team.signOnNeedsInvite = signOnNeedsInvite == true
+        team.membersErase = membersErase == true
         team.isRegistrationOpen = try choice(registration ?? "closed", "registration") == Registration.open
         team.defaultGroups = try (defaultGroups ?? []).map {
             try SponsoredGroup(
