@@ -184,12 +184,15 @@ export class Roost implements Live<RoostState> {
   login(username: string, password: string, options?: { code?: string }): Promise<Me>
   /** Uses the code of a reset link and gives the username. It signs nobody in. Rejects with `unknown_link`. */
   resetPassword(code: string, password: string): Promise<string>
+  /** Whose account a reset link leads to, without using it up. `joined` is false for a placeholder. */
+  previewReset(code: string): Promise<{ username: string; name: string | null; joined: boolean }>
   /**
    * Signs in at the end of a login at an identity provider, as the built-in chat does. `ticket` is from
    * `POST /api/login/begin`, and `url` is where the browser has come back. Under the team's `signOnNeedsInvite`, a
-   * first sign-on without a code that creates an account rejects with `invite_required`.
+   * first sign-on without a code that creates an account rejects with `invite_required`. With the `resetCode` of a
+   * placeholder's link, the provider's user takes over that account.
    */
-  finishLogin(login: { ticket: string, url: string } & InviteOptions): Promise<Me>
+  finishLogin(login: { ticket: string, url: string, resetCode?: string } & InviteOptions): Promise<Me>
   /**
    * Begins to sign in without a password, with the code that another device has from `createLinkCode`. Case, spaces and
    * the hyphen do not matter. That device shows `deviceName`. Rejects with `unknown_link` or `rate_limited`.
@@ -265,6 +268,11 @@ export class Roost implements Live<RoostState> {
   directory(options?: DirectoryOptions): Promise<DirectoryPage>
   /** One of the directory by its id. Rejects with `unknown_conversation` if it is not open. */
   previewGroup(conversationId: string): Promise<Listing>
+  /**
+   * Opens an open group without joining it. The chat has messages if the group is `readable`, is not stored or listed,
+   * and is loaded again once a minute. Nothing can be sent, but an admin of the team can manage the group.
+   */
+  browse(conversationId: string, options?: { history?: number }): Promise<Chat>
   /** Like `acceptInvite`, for one of the directory. Rejects with `unknown_conversation` if it is not open. */
   join(conversationId: string, options?: { history?: number }): Promise<Chat>
   /**
@@ -292,8 +300,8 @@ export class Roost implements Live<RoostState> {
   searchPage(text: string, options?: SearchOptions): Promise<SearchPage>
   /**
    * An address for `<img>`, `<video>`, a link or `fetch`. It needs no token and works for at least a minute, so ask for
-   * it when you need it. If it does not load, its node may be down: ask again with `fresh`. Of a link's preview it gives
-   * the picture, and rejects with `unknown_file` if `fileId` is null.
+   * it when you need it. If it does not load, its node may be down: ask again with `fresh`. Of a link's preview it
+   * gives the picture, and rejects with `unknown_file` if `fileId` is null.
    */
   fileURL(attachment: Attachment | LinkPreview, options?: { fresh?: boolean }): Promise<string>
   /** The same for an `avatar` that is an uploaded photo; null for any other. One has to be signed in. */
@@ -407,6 +415,8 @@ export interface Edited extends Pick<Message, 'conversationId' | 'type' | 'conte
 
 export interface SearchOptions {
   conversationId?: string
+  /** `open` adds the groups that the user could read by joining. Default `own`. */
+  scope?: 'own' | 'open'
   /** The sender's id or username. */
   from?: string
   has?: 'file' | 'link' | 'poll'
@@ -464,6 +474,8 @@ export interface Found extends Message {
    * edited during the search.
    */
   readonly excerpt?: string[]
+  /** With the scope `open`: the group of the message, if it is not in the user's list. */
+  readonly group?: Listing
 }
 
 // ------------------------------------------------------------------------------------------------- conversations
@@ -523,12 +535,15 @@ export interface Rules {
   readonly slowSeconds: number
   /** Every member may add people and make invite links. */
   readonly membersAdd?: boolean
+  /** A closed group can be read, but takes no message, change or new member. */
+  readonly closed?: boolean
 }
 
-export interface NewGroup extends Partial<Rules> {
+export interface NewGroup extends Partial<Omit<Rules, 'closed'>> {
   /** A new UUID. Pass the same one when you try again after a lost response, and you get the group that was created. */
   conversationId?: string
-  name: string
+  /** Without one, the group is shown by its members' names. */
+  name?: string
   people: string[]
   type?: 'group' | 'channel'
   /** At most 500 characters. */
@@ -585,6 +600,8 @@ export interface Conversation extends Rules {
   readonly blocked: boolean
   /** Until when one may not send, edit, react or pin. Null: one is not silenced; `Infinity`: until it is lifted. */
   readonly silencedUntil: number | null
+  /** A private group of at most nine people without a name. It notifies as a direct chat does. */
+  readonly groupChat: boolean
   /** Whether one may write here. */
   readonly canSend: boolean
   /**
@@ -607,9 +624,14 @@ export interface Listing {
   readonly avatar: string | null
   readonly description: string | null
   readonly memberCount: number
+  readonly closed?: true
+  /** Only from `previewGroup`: the user is no member, and may read the group with `browse`. */
+  readonly readable?: boolean
 }
 
 export interface DirectoryOptions {
+  /** Lists the closed groups in place of the others. */
+  closed?: boolean
   /** Each of its words has to begin a word of the name. */
   query?: string
   /** Default 50, at most 100. */
@@ -863,6 +885,8 @@ declare class Chat extends MessageList<ChatState> {
 
   // -- for owner and admins of a group or channel
 
+  /** True for a chat from `browse`. */
+  readonly isBrowsed?: boolean
   readonly invites: Invites
   readonly hooks: Hooks
   /** What is left out stays as it is. */
@@ -1242,6 +1266,8 @@ export interface User {
   readonly deleted: boolean
   /** An operator has closed their account, so they cannot sign in. */
   readonly disabled: boolean
+  /** False for a placeholder: an import has made the account, and its person has not claimed it. */
+  readonly joined: boolean
   /** It becomes null by itself when it ends. */
   readonly status: UserStatus | null
 }
@@ -1360,8 +1386,24 @@ export interface Team {
   possibleOwners(conversationId: string): Promise<User[]>
   /** Rejects with `conflict` unless the user is an active member of the group and no guest. */
   nameOwner(conversationId: string, user: string): Promise<void>
+  /** The oldest 100 reports on messages of open groups. */
+  reports(): Promise<TeamReport[]>
+  closeReports(message: { conversationId: string; seq: number }): Promise<void>
+  /** Deletes a message of an open group for everybody, and closes its reports. */
+  deleteMessage(message: { conversationId: string; seq: number }): Promise<void>
   /** The code is for `resetPassword`, and the link leads to the chat of the first of `nodes`. */
   createResetLink(user: string): Promise<{ code: string; link: string; expiresAt: number }>
+}
+
+export interface TeamReport {
+  readonly conversationId: string
+  readonly conversationName: string | null
+  readonly seq: number
+  readonly reporter: User
+  readonly reason: string
+  readonly reportedAt: number
+  /** The message as it is now. Null if it is gone. */
+  readonly message: Message | null
 }
 
 export interface TeamSettings {
@@ -1372,6 +1414,8 @@ export interface TeamSettings {
   /** The cluster's configuration keeps registration closed. */
   readonly registrationLocked: boolean
   readonly membersInvite: boolean
+  /** Whoever deletes their account may delete all their messages with it. */
+  readonly membersErase: boolean
   /** The ids of at most 50 groups that each new account joins, unless it is a guest's. */
   readonly defaultGroups: readonly string[]
   /** Default groups that nobody joins, because no active admin may add people. Setting `defaultGroups` drops them. */

@@ -32,7 +32,7 @@ suite('a team', { skip }, () => {
     await assert.rejects(bob.roost.team.settings(), { code: 'forbidden' })
     assert.deepEqual(await team.update({ membersInvite: true }), {
       name: 'Acme', logo: null, registration: 'closed', registrationLocked: false, membersInvite: true,
-      defaultGroups: [], lapsedDefaultGroups: [], requireTotp: false, signOnNeedsInvite: false,
+      defaultGroups: [], lapsedDefaultGroups: [], requireTotp: false, signOnNeedsInvite: false, membersErase: false,
     })
     assert.deepEqual((await team.people()).items.filter(({ role }) => role === 'admin').map(({ id }) => id), [ann.id])
     await assert.rejects(team.updatePerson(ann.id, { role: 'user' }), { code: 'last_admin' })

@@ -21,8 +21,8 @@ suite('the sources', () => {
 
   test('lie in a folder, unless they load on demand: open pages ask a newer node for those by these names', () => {
     assert.deepEqual(files.filter(name => /^[^/]+\.js$/.test(name)).sort(), [
-      'lease.js', 'linking.js', 'location.js', 'node-websocket.js', 'scheduling.js', 'streaming.js', 'thread-list.js',
-      'thread.js', 'web-push.js',
+      'browsing.js', 'lease.js', 'linking.js', 'location.js', 'node-websocket.js', 'scheduling.js', 'streaming.js',
+      'team.js', 'thread-list.js', 'thread.js', 'web-push.js',
     ])
   })
 

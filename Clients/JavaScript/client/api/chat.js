@@ -93,8 +93,8 @@ export class Chat extends MessageList {
   }
 
   /** @param {Partial<import('../../client').Rules>} rules */
-  setRules({ visibility, history, slowSeconds, membersAdd }) {
-    return this.#change({ visibility, history, slow_seconds: slowSeconds, members_add: membersAdd })
+  setRules({ visibility, history, slowSeconds, membersAdd, closed }) {
+    return this.#change({ visibility, history, slow_seconds: slowSeconds, members_add: membersAdd, closed })
   }
 
   /** @param {number | null} seconds */

@@ -65,8 +65,8 @@ export async function qrCode({ account, http }, text) {
  * @param {Core} core @param {import('../../client').DirectoryOptions} options
  * @returns {Promise<import('../../client').DirectoryPage>}
  */
-export async function directory({ http }, { query, cursor, limit }) {
-  const page = await http.get('/directory', { q: query?.trim() || null, cursor, limit })
+export async function directory({ http }, { query, cursor, limit, closed }) {
+  const page = await http.get('/directory', { q: query?.trim() || null, cursor, limit, closed: closed ? 'true' : null })
   return { items: page.conversations.map(listingOf), cursor: page.next_cursor, incomplete: page.incomplete }
 }
 

@@ -1,5 +1,6 @@
 import { signOut } from '../core/account.js'
 import { Calling } from './calling.js'
+import { Catalog } from '../core/catalog.js'
 import { Chat } from './chat.js'
 import { Contacts } from './contacts.js'
 import { Conversations } from './conversations.js'
@@ -18,10 +19,13 @@ import { keptPreview, previewLink } from '../state/previews.js'
 import { agentTokensOf } from './programs.js'
 import { programDevice } from '../core/program-device.js'
 import { disablePush, enablePush } from './push.js'
+import { Rosters } from '../core/rosters.js'
 import { fetchMessages, search, searchPage } from './search.js'
 import { secondFactorOf } from './second-factor.js'
 import { devices, nameDevice, settings, updateProfile, updateSettings } from './settings.js'
+import { State } from '../state/state.js'
 import { teamOf } from './team.js'
+import { Views } from '../state/views.js'
 
 /** @extends {Live<import('../../client').RoostState>} */
 export class Roost extends Live {
@@ -35,8 +39,8 @@ export class Roost extends Live {
    * @type {Map<string, Chat>}
    */
   #chats = new Map()
-  /** @type {Set<{ changed(): void }>} the open lists of threads */
-  #threadLists = new Set()
+  /** @type {Set<{ changed(): void }>} the open lists of threads, and the groups that are browsed */
+  #followers = new Set()
   /** @type {import('../../client').Status} */
   #status = 'idle'
   /** @type {number | null} */
@@ -82,7 +86,7 @@ export class Roost extends Live {
     this.#calling = new Calling(this.#core)
     this.agentTokens = agentTokensOf(this.#core)
     this.totp = secondFactorOf(this.#core)
-    this.team = teamOf(this.#core)
+    this.team = teamOf(this.#core, load => this.#whileOnline(load))
   }
 
   /** @override @returns {import('../../client').RoostState} */
@@ -136,11 +140,15 @@ export class Roost extends Live {
     return /** @type {import('../../client').Me} */ (this.me)
   }
 
-  /** @param {{ ticket: string, url: string } & import('../../client').InviteOptions} login */
-  async finishLogin({ onInviteRefused, ...login }) {
+  /** @param {Parameters<import('../../client').Roost['finishLogin']>[0]} login */
+  async finishLogin({ onInviteRefused, resetCode, ...rest }) {
+    const login = { ...rest, reset_code: resetCode }
     await this.#core.login(this.#core.account.enter(this.#core.http, '/login/finish', login, onInviteRefused))
     return /** @type {import('../../client').Me} */ (this.me)
   }
+
+  /** @param {string} code */
+  previewReset(code) { return this.#core.http.post('/password-reset/preview', { code }, { token: null }) }
 
   /** @param {string} code @param {string} password @returns {Promise<string>} */
   async resetPassword(code, password) {
@@ -232,7 +240,7 @@ export class Roost extends Live {
 
   async threads({ unread = false } = {}) {
     const { openThreads } = await onDemand.threadList()
-    return openThreads(this.#core, unread, this.#threadLists, { Live, Memo })
+    return openThreads(this.#core, unread, this.#followers, { Live, Memo })
   }
 
   /** @param {string} id */
@@ -296,6 +304,12 @@ export class Roost extends Live {
 
   /** @param {string} id */
   previewGroup(id) { return previewGroup(this.#core, id) }
+
+  /** @param {string} id */
+  async browse(id, { history = 50 } = {}) {
+    const { browse } = await this.#whileOnline(onDemand.browsing)
+    return browse(this.#core, id, history, this.#followers, { Catalog, Chat, RoostError, Rosters, State, Views })
+  }
 
   /** @param {string} id @param {{ history?: number }} [options] */
   async join(id, options) { return this.open(await this.#core.catalog.join(`/conversations/${id}`), options) }
@@ -431,7 +445,7 @@ export class Roost extends Live {
   #changed(conversation) {
     for (const [id, chat] of this.#chats) if (!conversation || conversation === id) chat.changed()
     this.#conversations.changed(conversation)
-    for (const live of [...this.#threadLists, this.#contacts]) live.changed()
+    for (const live of [...this.#followers, this.#contacts]) live.changed()
     this.changed()
   }
 

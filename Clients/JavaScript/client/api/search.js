@@ -1,3 +1,5 @@
+import { previewGroup } from './invites.js'
+
 /**
  * One page of the messages that match, newest first. It may be empty and still have a cursor.
  * @param {import('../core/core.js').Core} core @param {string} text
@@ -5,7 +7,7 @@
  * @returns {Promise<import('../../client').SearchPage>}
  */
 export async function searchPage(core, text, { conversationId, limit = 20, cursor, partial, ...filters }) {
-  const { from, has, mentions, before, after } = filters
+  const { scope, from, has, mentions, before, after } = filters
   const asked = core.state.recent.heard
   /**
    * @type {{
@@ -14,15 +16,25 @@ export async function searchPage(core, text, { conversationId, limit = 20, curso
    * }}
    */
   const page = await core.http.get('/search', {
-    q: text, conversation_id: conversationId, limit, cursor, partial: partial ? 'true' : 'false',
+    q: text, conversation_id: conversationId, limit, cursor, partial: partial ? 'true' : 'false', scope,
     from, has, mentions: mentions ? 'true' : null, before: before && before / 1_000, after: after && after / 1_000,
   })
   const ids = new Set(page.messages.map(message => message.conversation_id))
-  await Promise.all([...ids].map(id => core.catalog.know(id)))
+  /** @type {Map<string, { group: import('../../client').Listing }>} the open groups that the user is not in */
+  const browsed = new Map()
+  await Promise.all([...ids].map(async id => {
+    const mayBeBrowsed = scope === 'open' && !core.state.conversations.has(id)
+    const group = mayBeBrowsed ? await previewGroup(core, id).catch(() => null) : null
+    if (group?.readable) browsed.set(id, { group })
+    else await core.catalog.know(id)
+  }))
   const messages = page.messages.flatMap(({ excerpt, ...found }) => core.state.upToDate([found], asked)
     .filter(message => !message.deleted && core.views.isThere(message))
     // An edit may have overtaken the answer.
-    .map(message => ({ ...core.handedOut.add(message), ...(message.content === found.content && { excerpt }) })))
+    .map(message => ({
+      ...core.handedOut.add(message), ...(message.content === found.content && { excerpt }),
+      ...browsed.get(found.conversation_id),
+    })))
   return { messages, cursor: page.next_cursor ?? null, incomplete: page.incomplete }
 }
 

@@ -1,5 +1,6 @@
-/** These modules are for bots, calls, pages without TLS, linking, photos, notifications, scheduling and threads. */
+/** These modules are for what many applications never do, or do late. */
 export const onDemand = {
+  browsing: () => import('../browsing.js'),
   streaming: () => import('../streaming.js'),
   calls: () => import('../calls/calls.js'),
   lease: () => import('../lease.js'),
@@ -7,6 +8,7 @@ export const onDemand = {
   location: () => import('../location.js'),
   webPush: () => import('../web-push.js'),
   scheduling: () => import('../scheduling.js'),
+  team: () => import('../team.js'),
   thread: () => import('../thread.js'),
   threadList: () => import('../thread-list.js'),
 }

@@ -167,6 +167,8 @@ export interface ConversationRecord {
   history?: 'joined' | 'all'
   slow_seconds?: number
   members_add?: boolean
+  closed?: boolean
+  group_chat?: boolean
   silenced_until?: number | null
   /** Ours: until when slow mode takes no message of the user, in milliseconds. */
   slowed_until?: number

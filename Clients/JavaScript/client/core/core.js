@@ -392,9 +392,9 @@ export class Core {
    * So that they have their name without a connection too.
    * @param {import('./people.js').Told} told
    */
-  #keepPerson({ user_id, username, name, avatar, about, bot, guest, deleted, disabled, status }) {
+  #keepPerson({ user_id, username, name, avatar, about, bot, guest, deleted, disabled, joined, status }) {
     if (!this.tabs.isLeader) return
-    const person = { user_id, username, name, avatar, about, bot, guest, deleted, disabled, status }
+    const person = { user_id, username, name, avatar, about, bot, guest, deleted, disabled, joined, status }
     this.buffer.put('people', user_id, person)
     this.buffer.flush()
   }

@@ -227,7 +227,7 @@ export class Leader {
     this.#core.notices.hear(frame)
     if (op === 'notice') return
     // An error counts as an overview without any part.
-    if (frame.id && frame.id === this.#overview?.id) return this.#overview.resolve(frame)
+    if (this.#overview && frame.id === this.#overview.id) return this.#overview.resolve(frame)
     if (op === 'restored') return void (this.#emptied = this.#restored(frame.errors))
     // What is said about the pieces of a streamed answer is never stored, so it does not wait for the store.
     if (['append', 'resend', 'stop', 'error'].includes(op) && frame.seq && !frame.id) return this.#core.tell([frame])

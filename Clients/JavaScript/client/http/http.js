@@ -22,6 +22,7 @@ const DISK_FULL = 507
 /** A POST is sent once unless it goes to one of these paths. `Clients/vectors/requests.json` has the reasons. */
 const HARMLESS_POSTS = [
   /^\/(login(\/begin)?|logout|token|server\/tokens|settings|qr-code|reports|threads\/read|conversations)$/,
+  /^\/password-reset\/preview$/,
   /\/(members|join|removal)$/,
 ]
 /** Other methods are repeated, except where they use up a code or a password. */

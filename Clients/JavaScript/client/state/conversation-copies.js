@@ -14,6 +14,8 @@ const FORMER_FIELDS =
   ['unsure', 'counted', 'counted_at', 'outlasting', 'whole_to', 'described_to', 'held_by', 'seen_to']
 /** Nodes leave these out of a copy with counts while there is nothing to count. */
 const SPARSE_FIELDS = ['priority_unread', 'scheduled']
+/** Nodes leave these out of a copy with rules unless they are true. */
+const SPARSE_RULES = ['closed', 'group_chat']
 /** A lean row's ticks fall back when a member is enabled. A full copy has the members' marks in their place. */
 const ROW_TICKS = ['read_by_all', 'delivered_to_all']
 /** The settings that end by themselves at the time that they hold. */
@@ -49,9 +51,9 @@ function overlaid(older, later) {
  * @param {ConversationRecord | undefined} copy
  */
 function fieldsResetBy(copy) {
+  const rules = copy?.visibility ? SPARSE_RULES : []
   const hasCounts = copy?.unread !== undefined
-  if (!hasCounts) return []
-  return copy.members ? [...SPARSE_FIELDS, ...ROW_TICKS] : SPARSE_FIELDS
+  return hasCounts ? [...rules, ...SPARSE_FIELDS, ...copy.members ? ROW_TICKS : []] : rules
 }
 
 /**

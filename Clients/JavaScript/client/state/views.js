@@ -236,7 +236,8 @@ export class Views {
     if (!record) return undefined
     const others = record.members.filter(member => member.user_id !== this.state.me)
     const peer = record.type === 'direct' && others[0] ? this.person(others[0].user_id) : null
-    const names = record.name || peer ? [] : others.slice(0, 5).map(member => this.people.get(member.user_id).name)
+    const named = record.name || peer ? [] : others.slice(0, record.group_chat ? undefined : 5)
+    const names = named.map(member => this.people.get(member.user_id).name)
     const title = record.name ?? peer?.name ?? (names.join(', ') || `${this.people.get(this.state.me).name} (you)`)
     const told = record.last_message && this.isThere(record.last_message) ? this.message(record.last_message) : null
     const isLatest = (/** @type {Message} */ { error, sentAt }) => !error || sentAt > (told?.sentAt ?? 0)
@@ -244,7 +245,7 @@ export class Views {
     const typing = this.typing(id)
     const blocked = peer !== null && this.state.blocked.has(peer.id)
     const choices = [...this.state.choices].filter(choice => choice.id === id)
-    const level = this.state.user?.notify ?? 'all'
+    const level = record.group_chat ? 'all' : this.state.user?.notify ?? 'all'
     return this.#conversations.get(record, [peer, last, blocked, level, title, ...choices, '', ...typing], () => {
       const { muted_until, archived = false, pinned = false, notify = null } = Object.assign({}, record, ...choices)
       const counts = reading(record)
@@ -252,7 +253,7 @@ export class Views {
       const role = record.left ? null : member?.role ?? 'member'
       const [mutedUntil, silencedUntil] = [endOf(muted_until), endOf(record.silenced_until)]
       const activeAt = Math.max(last?.sentAt ?? 0, told?.sentAt ?? 0, milliseconds(record.active_at) ?? 0)
-      const mayPost = role !== null && (record.type !== 'channel' || role !== 'member')
+      const mayPost = role !== null && !record.closed && (record.type !== 'channel' || role !== 'member')
       return {
         id,
         type: record.type,
@@ -278,6 +279,8 @@ export class Views {
         history: record.history ?? 'joined',
         slowSeconds: record.slow_seconds ?? 0,
         membersAdd: record.members_add ?? false,
+        closed: record.closed ?? false,
+        groupChat: record.group_chat ?? false,
         role,
         blocked,
         deleted: record.deleted ?? false,
