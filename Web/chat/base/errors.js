@@ -109,8 +109,11 @@ function lastResort({ name, code, status, message, retryable }) {
 }
 
 /** What went wrong, for people. */
-export const explain = (error, doing) => refusals(error)[doing]?.[error.status ?? error.code] ?? sentences()[error.code]
-  ?? (error.code ? refusals(error)[doing]?.other : null) ?? lastResort(error)
+export function explain(error, doing) {
+  if (error.code === 'not_allowed' && /group is closed/.test(error.message)) return t('This group is closed.')
+  return refusals(error)[doing]?.[error.status ?? error.code] ?? sentences()[error.code]
+    ?? (error.code ? refusals(error)[doing]?.other : null) ?? lastResort(error)
+}
 
 /** Waits for what the user asked for, and says so where it fails. Gives undefined then. */
 export async function attempt(promise, doing) {

@@ -15,8 +15,9 @@ import { dropDraft, loadDrafts } from './drafts.js'
 import { inviteIn } from './groups/invitation.js'
 import { keepPlaces, placesBeforeUpdate } from './list/places.js'
 import { firstUnread, hasEarlierUnread } from './list/read-mark.js'
+import { openChat } from './open-chat.js'
 import { presenceOf, writeName } from './people/people.js'
-import { mayAddTo } from './rights.js'
+import { manages, mayAddTo } from './rights.js'
 import { chatMenu, viewExtensions } from './slots.js'
 import { markUnread } from './unread-marks.js'
 import { UnstartedChat, userIn } from './unstarted-chat.js'
@@ -41,6 +42,8 @@ export class ChatView extends Follower {
   #wanted
   #opening
   #isJumping = false
+  /** The last chat that was read without joining, and has been joined since. */
+  #joined
   /** Why the wanted conversation could not be opened. */
   #problem = ''
   /** Where the user has left each chat, by its id. */
@@ -171,15 +174,25 @@ export class ChatView extends Follower {
     this.#list.show(isUnstarted ? null : chat, this.#isJumping, this.#isJumping ? undefined : this.#places.get(chat?.id))
     this.#composer.show(chat, mayFocus && !this.#route.thread)
     if (chat && !isUnstarted) this.#stops = this.#extensions.flatMap(each => each.open?.(chat) ?? [])
+    if (chat?.isBrowsed) this.#stops.push(roost.conversations().on('change', () => this.#enterIfJoined(chat)))
     if (chat) markUnread(chat.id, false)
     if (isUnstarted) this.#draw()
     else this.#leave = chat?.subscribe(() => this.#draw())
   }
 
+  /** A group that is read without joining gives way to the member's chat, at the same place. */
+  #enterIfJoined(chat) {
+    if (chat !== this.#chat || chat === this.#joined || !roost.conversations().get(chat.id)?.role) return
+    this.#joined = chat
+    this.#places.set(chat.id, this.#list.place)
+    if (this.#route.thread) this.#route.closeThread()
+    if (chat.id === this.#wanted) this.#opening = this.#open(chat.id)
+  }
+
   #find(selector) { return this.closest('#frame').querySelector(selector) }
 
   async #load(id) {
-    const chat = await roost.open(id, { history: 1 })
+    const chat = await openChat(id, this.#route)
     if (this.#isJumping) return chat
     const place = this.#places.get(id)
     const loading = (place ? chat.jumpTo(place.seq) : loadToUnread(chat)).then(() => {
@@ -193,7 +206,7 @@ export class ChatView extends Follower {
     const { conversation } = this.#chat
     this.#parts.avatar.show(conversation)
     writeName(this.#parts.title, titleOf(conversation), conversation.peer)
-    write(this.#parts.status, subtitleOf(conversation))
+    write(this.#parts.status, subtitleOf(this.#chat))
     this.#intro.hidden = this.#chat.messages.length > 0 || this.#chat.hasOlder
     if (!this.#intro.hidden) {
       withModule('conversation/intro.js', ({ draw }) => this.#chat && draw(this.#intro, this.#chat))
@@ -204,7 +217,7 @@ export class ChatView extends Follower {
   }
 
   #drawTimes() {
-    write(this.#parts.status, subtitleOf(this.#chat.conversation))
+    write(this.#parts.status, subtitleOf(this.#chat))
     this.#composer.draw()
   }
 
@@ -219,7 +232,11 @@ export class ChatView extends Follower {
 
   #search(conversation) { this.dispatchEvent(new CustomEvent('search-in', { bubbles: true, detail: conversation })) }
 
-  #details() { show('conversation/dialogs/details.js', this.#chat) }
+  #details() {
+    const { conversation, isBrowsed } = this.#chat
+    if (!isBrowsed || manages(conversation)) return show('conversation/dialogs/details.js', this.#chat)
+    show('conversation/groups/join.js', this.#route, { ...conversation, name: conversation.title, readable: true })
+  }
 }
 
 /** A page of messages, and the first unread one however far back that is. */
@@ -228,10 +245,11 @@ async function loadToUnread(chat) {
   if (hasEarlierUnread(chat)) await chat.jumpTo(chat.conversation.readSeq)
 }
 
-function subtitleOf({ type, typing, peer, role, memberCount, description }) {
+function subtitleOf({ conversation: { type, typing, peer, role, memberCount, description }, isBrowsed }) {
   if (typing.length) return typists({ type, typing })
   if (type === 'self') return t('Notes to yourself')
-  const parts = peer ? [presenceOf(peer), peer.status?.text] : role ? [howMany(memberCount), description] : []
+  const ofGroup = role || isBrowsed ? [howMany(memberCount), description] : []
+  const parts = peer ? [presenceOf(peer), peer.status?.text] : ofGroup
   // People's own words keep their direction.
   return [parts[0], parts[1] && `\u2068${parts[1]}\u2069`].filter(Boolean).join(' · ')
 }

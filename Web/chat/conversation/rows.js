@@ -24,7 +24,13 @@ export const hasNews = chat => chat.muted ? hasMention(chat) : (chat.badge ?? ch
 export const hasFailure = chat => (chat.scheduled?.failed ?? 0) > 0
 
 /** @param {Conversation} chat */
-export const isMentionsOnly = chat => isGroup(chat) && (chat.notify ?? roost.me?.notify) === 'mentions'
+export const isMentionsOnly = chat => isGroup(chat) && (chat.notify ?? usualLevel(chat)) === 'mentions'
+
+/**
+ * The level that applies in a group for which the user has chosen none.
+ * @param {import('/client.js').Conversation} [chat]
+ */
+export const usualLevel = chat => chat?.groupChat ? 'all' : roost.me?.notify ?? 'all'
 
 /**
  * A mention shows as an @ alone, because a number beside it would read as the number of mentions.

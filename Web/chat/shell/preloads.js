@@ -13,5 +13,5 @@ preloads.push(
   'conversation/attachments/voice-note.js', 'base/markdown/view.js', 'shell/sidebar/search-results.js',
   'conversation/composer/mention-list.js', 'shell/welcome/waiting.js', 'conversation/attachments/pictures.js',
   'conversation/attachments/thumbnail.js', 'conversation/composer/emoji-completion.js', 'base/text/contacts.js',
-  'conversation/dialogs/notification-level.js', 'conversation/composer/unfinished-edits.js',
+  'conversation/dialogs/notification-level.js', 'conversation/composer/unfinished-edits.js', 'base/text/chat-links.js',
 )

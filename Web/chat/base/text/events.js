@@ -86,7 +86,7 @@ const ofRole = (role, name) => ({
 
 /** @param {import('/client.js').ConversationChanged['changed']} changed @param {string} name */
 function ofSettings(changed, name) {
-  const { name: chat, avatar, ttl, visibility, history, slowSeconds } = changed
+  const { name: chat, avatar, ttl, visibility, history, slowSeconds, closed } = changed
   /** @param {string} change */
   const by = change => t('{change} (set by {name})', { change, name })
   return [
@@ -99,5 +99,7 @@ function ofSettings(changed, name) {
       by(history === 'all' ? t('New members see earlier messages') : t('New members do not see earlier messages')),
     slowSeconds !== undefined && by(slowMode(slowSeconds)),
     ttl !== undefined && by(lifetime(ttl)),
+    closed !== undefined &&
+      (closed ? t('{name} closed the group', { name }) : t('{name} reopened the group', { name })),
   ]
 }

@@ -10,7 +10,31 @@ import { beginning, parse } from './parse.js'
 /** Only a text with such an @, or with many digits, needs the code that finds e-mail addresses and phone numbers. */
 const MAY_HAVE_CONTACT = /\S@\S|(?:\p{Nd}[^\p{L}\p{Nd}]{0,3}){8}/u
 
+/** A # at the start of a word, and a name with a letter in it. Its brackets keep it among the pieces of a split. */
+const TAG = /((?<=^|[\s(、。])[#＃](?=[\p{N}_-]{0,63}\p{L})[\p{L}\p{M}\p{N}_-]{1,64})/u
+/** The address of a chat or a message ends so. */
+const PLACE = /\/#[\da-f-]{36}(\/\d+){0,2}$/
+const CHAT_LINKS = 'base/text/chat-links.js'
+
 const link = (href, text) => element('a', { href, target: '_blank', rel: 'noopener noreferrer', dir: 'ltr' }, text)
+
+function withTags(text, isCut) {
+  const pieces = text.split(TAG)
+  const fragment = new DocumentFragment()
+  fragment.append(...pieces.map((piece, index) => {
+    if (index % 2 === 0) return plain(piece, isCut && index === pieces.length - 1)
+    const span = element('span', {}, piece)
+    withModule(CHAT_LINKS, ({ linkTag }) => linkTag(span))
+    return span
+  }).filter(Boolean))
+  return fragment
+}
+
+function address(text) {
+  const made = link(targetOf(text), text)
+  if (PLACE.test(text)) withModule(CHAT_LINKS, ({ nameLink }) => nameLink(made))
+  return made
+}
 
 function plain(text, isCut) {
   if (!MAY_HAVE_CONTACT.test(text)) return text
@@ -26,11 +50,11 @@ function plain(text, isCut) {
 export const classOfMention = text => roost.me && mentionsIn(text, [roost.me, EVERYBODY]).length ? 'me' : ''
 
 const draw = {
-  text: plain,
+  text: withTags,
   code: text => element('code', {}, text),
   mention: text =>
     element('mark', { className: classOfMention(text), dir: 'auto', role: 'button', tabIndex: -1 }, text),
-  link: text => link(targetOf(text), text),
+  link: address,
 }
 
 const enclose = {

@@ -121,10 +121,6 @@ export const isGroup = ({ type }) => type === 'group' || type === 'channel'
 /** Whether the user is the owner or an admin of a group or channel. */
 export const leads = ({ type, role }) => isGroup({ type }) && ['owner', 'admin'].includes(role)
 
-/** Admins may silence and ban plain members, and the owner may do it to admins too. */
-export const mayRestrict = (conversation, { role }) =>
-  leads(conversation) && (role === 'member' || (role === 'admin' && conversation.role === 'owner'))
-
 /**
  * What tells a person from others of their name. It is isolated, since the @ would stand behind a Latin name in an
  * Arabic line. Nobody can read a provider's id, so the words about its user stand in for that.

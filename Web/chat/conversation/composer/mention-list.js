@@ -2,10 +2,11 @@ import { element } from '../../base/dom.js'
 import { t } from '../../base/language.js'
 import { load } from '../../base/on-demand.js'
 import { roost } from '../../base/roost.js'
+import { groupsBeginning, lastTag, tagOf } from '../../base/text/chat-links.js'
 import { ALSO_EVERYBODY, EVERYBODY, spelling } from '../../base/text/mentions.js'
 import { beginsNameOf, fold, lastSign, spellingsOf } from '../../base/text/names.js'
 import { lastShortcode } from '../../base/text/parse.js'
-import { handleOf } from '../../base/text/summary.js'
+import { handleOf, howMany } from '../../base/text/summary.js'
 import { isInCodeBlock } from './formatting.js'
 
 const SHOWN = 6
@@ -15,7 +16,10 @@ function detailOf(person) {
   return person.name === person.username ? '' : person.username.includes(':') ? handleOf(person) : person.username
 }
 
-/** Offers members behind an @, and emoji behind a colon. Who is mentioned depends on the text alone. */
+const markOf = ({ bot, guest, joined }) =>
+  guest ? t('Guest') : bot ? t('Bot') : joined === false && t('Not joined yet')
+
+/** Offers members behind an @, groups behind a #, and emoji behind a colon. Who is mentioned depends on the text alone. */
 export class MentionList {
   #input
   #list
@@ -36,12 +40,22 @@ export class MentionList {
     const before = this.#beforeCaret
     const shortcode = lastShortcode(before)
     if (shortcode) return void this.#offerEmoji(before, shortcode)
+    const tag = !isInCodeBlock(this.#input) && lastTag(before)
+    if (tag) return void this.#offerGroups(before, tag)
     const sign = lastSign(before)
     const found = sign < 0 || isInCodeBlock(this.#input) ? [] : this.#find(before.slice(sign + 1))
     this.#offer(t('People to mention'), before, sign, found.map(person => ({
-      label: person.name, detail: detailOf(person), mark: person.guest ? t('Guest') : person.bot && t('Bot'),
+      label: person.name, detail: detailOf(person), mark: markOf(person),
       take: () => `@${spelling(person, this.#people())} `,
     })))
+  }
+
+  /** The user's own groups are offered at once, and the other open ones when a node has listed them. */
+  #offerGroups(before, { word, start }) {
+    this.#offered = before
+    groupsBeginning(word, groups => this.#offered === before && this.#offer(t('Groups'), before, start,
+      groups.slice(0, SHOWN).map(({ name, memberCount }) =>
+        ({ label: name, detail: howMany(memberCount), take: () => `#${tagOf(name)} ` }))))
   }
 
   /** The emoji are loaded with the first colon that begins a word. Without them nothing is offered. */

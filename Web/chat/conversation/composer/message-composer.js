@@ -98,7 +98,7 @@ export class MessageComposer extends Follower {
     if (!this.#chat) return
     this.#followUnsent()
     this.querySelector('form').hidden = !this.#chat.conversation.canSend
-    drawNotices(this.#parts, this.#chat.conversation)
+    drawNotices(this.#parts, this.#chat)
     for (const each of this.#extensions) each.draw?.(this.#chat)
   }
 
@@ -184,10 +184,10 @@ export class MessageComposer extends Follower {
     if (value) this.#chat.keystroke?.()
   }
 
-  /** The code that offers people and emoji is loaded with the first @ or colon that is typed. */
+  /** The code that offers people, groups and emoji is loaded with the first @, # or colon that is typed. */
   #suggest() {
     const { input, mentions } = this.#parts
-    if (!this.#mentions && !/[@＠:：]/.test(input.value)) return
+    if (!this.#mentions && !/[@＠#＃:：]/.test(input.value)) return
     withModule('conversation/composer/mention-list.js', ({ MentionList }) => {
       this.#mentions ??= new MentionList(input, mentions, () => peopleIn(this.#chat))
       if (this.#chat) this.#mentions.update()

@@ -6,7 +6,7 @@ import { show as showDialog } from '../../base/on-demand.js'
 import { roost } from '../../base/roost.js'
 import { routeOf } from '../../base/route.js'
 import { richText } from '../../base/text/rich-text.js'
-import { handleOf, howMany, leads, mayRestrict, nameOf } from '../../base/text/summary.js'
+import { handleOf, howMany, nameOf } from '../../base/text/summary.js'
 import { ask } from '../../base/ui/ask.js'
 import { byName, durations, field, form, openDialog, section, select, wideButton } from '../../base/ui/dialog.js'
 import { openMenu, placeOf } from '../../base/ui/menu.js'
@@ -14,9 +14,9 @@ import { note } from '../../base/ui/notes.js'
 import { photoButton } from '../attachments/photo-button.js'
 import { deletion } from '../groups/deletion.js'
 import { descriptionField } from '../groups/description.js'
-import { restrictions, rules } from '../groups/rules.js'
+import { closing, restrictions, rules } from '../groups/rules.js'
 import { personRow, writeName } from '../people/people.js'
-import { hasLevel, mayAddTo } from '../rights.js'
+import { hasLevel, manages, mayAddTo, mayRestrict } from '../rights.js'
 import { groupSections, groupTiles } from '../slots.js'
 import { unsentWarning } from '../unsent-warning.js'
 import { GroupLevel } from './notification-level.js'
@@ -29,7 +29,7 @@ const ROLES = { owner: t('Owner'), admin: t('Admin'), member: '' }
 
 /** Who belongs to a conversation, what it is called, and how to leave it. */
 export function show(chat, isAdding = false) {
-  const { id, type, title, role } = chat.conversation
+  const { id, type, title, role, closed } = chat.conversation
   if (type === 'self' || type === 'direct') return showPerson(chat)
   const restricted = section(t('Banned and silenced'), () => restrictions(chat))
   // Its list is loaded anew when it is unfolded.
@@ -44,6 +44,7 @@ export function show(chat, isAdding = false) {
   const avatar = element('roost-avatar')
   const adding = addPeople(chat, picker)
   const mute = wideButton('muted', '', () => attempt(roost.conversations().mute(id, !chat.conversation.muted)))
+  mute.hidden = Boolean(chat.isBrowsed)
   const facts = element('small')
   const dialog = openDialog(title,
     element('div', { className: 'invitation' }, avatar, description, facts),
@@ -52,8 +53,9 @@ export function show(chat, isAdding = false) {
     ...mayAddTo(chat.conversation)
       ? [wideButton('link', t('Invite with a link'), () =>
         showDialog('conversation/groups/invite-links.js', chat)), adding] : [],
-    ...leads(chat.conversation) ? [
-      section(t('Group settings'), () => element('div', {}, editor(chat), rules(chat), disappearing(chat))),
+    ...manages(chat.conversation) ? [
+      section(t('Group settings'), () => element('div', {}, closed ? '' : editor(chat),
+        role ? rules(chat) : '', role && !closed ? disappearing(chat) : '', closing(chat, () => dialog.close()))),
       ...groupSections.map(({ title, module }) => section(title(), () => showDialog(module, chat))), restricted,
     ] : [],
     count, members,
@@ -173,7 +175,7 @@ function memberRow(chat, first, restrict) {
 
 function drawMember(chat, row, member) {
   const [avatar, { children: [name, about] }, button] = row.children
-  button.hidden = !leads(chat.conversation) || member.id === roost.me.id || member.role === 'owner'
+  button.hidden = !manages(chat.conversation) || member.id === roost.me.id || member.role === 'owner'
   if (row.member === member) return
   row.member = member
   avatar.show(member)

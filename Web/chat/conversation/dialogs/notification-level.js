@@ -3,6 +3,7 @@ import { attempt } from '../../base/errors.js'
 import { t } from '../../base/language.js'
 import { roost } from '../../base/roost.js'
 import { openDialog, option } from '../../base/ui/dialog.js'
+import { usualLevel } from '../rows.js'
 
 /** @typedef {import('/client.js').NotifyLevel} NotifyLevel */
 
@@ -19,8 +20,9 @@ export class GroupLevel extends Follower {
 
   connectedCallback() {
     const names = { all: t('All messages'), mentions: t('Only mentions') }
+    const group = roost.conversations().get(this.#id)
     Object.assign(this, { role: 'radiogroup', ariaLabel: t('Notifications') })
-    this.append(this.#choice(null, t('As in my settings'), names[roost.me?.notify ?? 'all']),
+    this.append(this.#choice(null, t('As in my settings'), names[usualLevel(group)]),
       this.#choice('all', names.all), this.#choice('mentions', names.mentions, t('Threads that you follow count too.')))
     this.untilRemoved(roost.conversations().subscribe(() => this.#draw()))
   }

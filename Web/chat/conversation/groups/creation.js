@@ -38,7 +38,7 @@ async function applyChanges(chat, wanted, chosenEarlier) {
     const option = t('Only admins may write')
     throw new Error(t('The group was created at an earlier attempt, so “{option}” cannot change.', { option }))
   }
-  if (made.title !== name) await chat.rename(name)
+  if (name && made.title !== name) await chat.rename(name)
   if ((made.description ?? '') !== description) await chat.setDescription(description)
   if (made.visibility !== visibility || made.history !== history) {
     await chat.setRules({ visibility, history, membersAdd: Boolean(wanted.membersAdd) })

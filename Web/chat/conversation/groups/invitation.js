@@ -19,7 +19,7 @@ export const refusedInvites = new Map()
 /**
  * Who can get an account here. Empty if the node does not answer. Each answer also brings the team up to date.
  * @returns {Promise<{ passwords?: boolean, registration?: string, list_people?: boolean, needs_setup?: boolean,
- *   sign_on_open?: boolean, issuers?: Issuer[] }>}
+ *   sign_on_open?: boolean, issuers?: Issuer[], team?: object | null, members_erase?: boolean }>}
  */
 export async function admission() {
   const signal = /** @type {any} */ (AbortSignal).timeout(5000)

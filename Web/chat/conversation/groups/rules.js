@@ -2,6 +2,7 @@ import { element } from '../../base/dom.js'
 import { attempt } from '../../base/errors.js'
 import { t } from '../../base/language.js'
 import { roost } from '../../base/roost.js'
+import { leads } from '../../base/text/summary.js'
 import { when } from '../../base/text/time.js'
 import { ask } from '../../base/ui/ask.js'
 import { durations, option, select } from '../../base/ui/dialog.js'
@@ -35,7 +36,24 @@ export function rules(chat) {
     slow.control.value = chat.conversation.slowSeconds
   }
   draw()
-  return element('div', {}, open, history, adding, slow)
+  // Only the group's own admins decide who may read it. That is also all that changes in a closed group.
+  const access = leads(chat.conversation) ? [open, history] : []
+  return element('div', {}, ...access, ...chat.conversation.closed ? [] : [adding, slow])
+}
+
+/**
+ * The button that closes a group, or reopens it.
+ * @param {Chat} chat @param {() => void} onChanged
+ */
+export function closing(chat, onChanged) {
+  const { closed, title } = chat.conversation
+  const label = closed ? t('Reopen') : t('Close group')
+  const question = t('Close {chat}? It can still be read and searched, but nobody can write in it or join it.',
+    { chat: title })
+  return element('button', { type: 'button', className: 'wide', async onclick() {
+    if (!closed && !await ask(question, [label])) return
+    if (await attempt(chat.setRules({ closed: !closed }).then(() => true))) onChanged()
+  } }, label)
 }
 
 /**

@@ -3,6 +3,7 @@ import { t } from '../../base/language.js'
 import { sameEmoji } from '../../base/text/parse.js'
 import { names } from '../../base/text/summary.js'
 import { recentReactions } from '../message/reacting.js'
+import { mayRespond } from '../rights.js'
 
 /** @typedef {import('/client.js').Message} Message */
 
@@ -23,8 +24,7 @@ export async function hover(target, chat) {
   const item = target.closest('roost-message')
   if (!item || !chat) return
   const { message } = item
-  const { role, silencedUntil } = chat.conversation
-  if (!message.seq || message.deleted || !role || silencedUntil) quick.remove()
+  if (!message.seq || message.deleted || !mayRespond(chat.conversation)) quick.remove()
   else if (!item.contains(quick) || quick.textContent !== recentReactions().join('')) {
     quick.replaceChildren(...recentReactions().map(emoji => element('button', {
       type: 'button', className: 'icon', tabIndex: -1, value: emoji, ariaLabel: t('React with {emoji}', { emoji }),

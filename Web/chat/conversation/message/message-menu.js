@@ -4,12 +4,13 @@ import { t } from '../../base/language.js'
 import { show } from '../../base/on-demand.js'
 import { linkTo, routeOf } from '../../base/route.js'
 import { sameEmoji } from '../../base/text/parse.js'
-import { hasFixedText, isText, kindOf, leads, mayRestrict, nameOf, summary } from '../../base/text/summary.js'
+import { hasFixedText, isText, kindOf, nameOf, summary } from '../../base/text/summary.js'
 import { ask } from '../../base/ui/ask.js'
 import { copyText } from '../../base/ui/clipboard.js'
 import { openMenu } from '../../base/ui/menu.js'
 import { closeWith } from '../close-with.js'
 import { current, isInMain } from '../gone.js'
+import { manages, mayRespond, mayRestrict } from '../rights.js'
 import { messageMenu, messageOriginals } from '../slots.js'
 import { FAVOURITES, react } from './reacting.js'
 import { traitsOf } from './traits.js'
@@ -49,14 +50,15 @@ function entries(list, message, place) {
       ['delete', t('Delete'), () => removeUnsent(chat, message)],
     ]
   }
-  const { role, type, silencedUntil } = chat.conversation
+  const { role, type } = chat.conversation
   const there = !message.deleted
   const isWhole = there && !message.streaming
+  const mayDeleteForAll = there && ((role && message.mine) || manages(chat.conversation))
   const added = slot => slot.flatMap(entriesOf => entriesOf(message, chat, list))
   // Of a large group only some members are known: for the others the server decides.
   const sender = chat.members.find(({ id }) => id === message.sender.id) ?? { ...message.sender, role: 'member' }
   return [
-    there && !silencedUntil && reactions(chat, message, place),
+    there && mayRespond(chat.conversation) && reactions(chat, message, place),
     there && chat.conversation.canSend && ['reply', t('Reply'), reply],
     ...added(messageMenu.afterReply),
     isWhole && !isRecord && !routeOf().isFixed &&
@@ -71,12 +73,12 @@ function entries(list, message, place) {
     ...added(messageMenu.afterEdit),
     there && message.reactions.length > 0 &&
       ['smile', t('Reactions'), () => show('conversation/dialogs/reactions.js', chat, message)],
-    there && message.mine && type !== 'self' && isInMain(message) &&
+    there && message.mine && type !== 'self' && !chat.isBrowsed && isInMain(message) &&
       ['read', t('Read by'), () => show('conversation/dialogs/receipts.js', chat, message)],
     ...added(messageMenu.moderation),
     !message.mine && mayRestrict(chat.conversation, sender) &&
       ['block', t('Silence or ban'), () => show('conversation/groups/restrict.js', chat, sender)],
-    role && ['delete', t('Delete'), () => remove(chat, message, there && (message.mine || leads(chat.conversation)))],
+    (role || mayDeleteForAll) && ['delete', t('Delete'), () => remove(chat, message, mayDeleteForAll)],
   ]
 }
 
@@ -94,7 +96,10 @@ function reactions(chat, message, place) {
 }
 
 async function remove(chat, message, mayDeleteForAll) {
-  const choices = { ...(mayDeleteForAll && { [t('Delete for everyone')]: 'all' }), [t('Delete for me')]: 'me' }
+  const choices = {
+    ...(mayDeleteForAll && { [t('Delete for everyone')]: 'all' }),
+    ...(chat.conversation.role && { [t('Delete for me')]: 'me' }),
+  }
   const answer = await ask(t('Delete this message?'), Object.keys(choices))
   if (answer) await attempt(chat.delete(message, { for: choices[answer] }))
 }

@@ -51,7 +51,7 @@ export function messageRow(message) {
   const excerpt = excerptOf(message)
   const [start, ...rest] = nearMatch(excerpt ?? [summary(message)])
   return {
-    who: chat ?? message.sender,
+    who: chat ?? (message.group ? faceOf(message.group) : message.sender),
     by: speaker(chat?.type, message),
     words: [message.poll && excerpt ? `📊 ${start}` : start, ...rest],
     time: brief(message.sentAt, roost.now()),

@@ -1,6 +1,7 @@
 import { attempt } from '../../base/errors.js'
 import { t } from '../../base/language.js'
 import { preloads, show } from '../../base/on-demand.js'
+import { mayRespond } from '../../conversation/rights.js'
 import { chatMenu, groupTiles, messageMenu, messageTraits, viewExtensions } from '../../conversation/slots.js'
 import { followPins } from './follow.js'
 
@@ -8,7 +9,7 @@ import { followPins } from './follow.js'
 const showPinned = chat => show('conversation/dialogs/selection.js', chat, 'pinned')
 
 messageMenu.afterEdit.push((message, chat) => [
-  !message.deleted && !chat.conversation.silencedUntil &&
+  !message.deleted && mayRespond(chat.conversation) &&
     ['pin', message.pinned ? t('Unpin') : t('Pin'), () => attempt(chat.pin(message, !message.pinned))],
 ])
 

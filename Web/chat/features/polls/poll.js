@@ -3,10 +3,11 @@ import { attempt, explain } from '../../base/errors.js'
 import { locale, t } from '../../base/language.js'
 import { show } from '../../base/on-demand.js'
 import { roost } from '../../base/roost.js'
-import { leads, summary } from '../../base/text/summary.js'
+import { summary } from '../../base/text/summary.js'
 import { arrowKeys } from '../../base/ui/arrow-keys.js'
 import { ask } from '../../base/ui/ask.js'
 import { note } from '../../base/ui/notes.js'
+import { manages } from '../../conversation/rights.js'
 
 /**
  * @typedef {import('/client.js').MessageList} Chat
@@ -41,7 +42,8 @@ export function draw(place, chat, message) {
 export function menuEntries(chat, message) {
   const { conversation } = chat
   const mayVote = !obstacleTo(message, conversation)
-  const mayClose = !message.poll.closed && conversation.role && (message.mine || leads(conversation))
+  const mayClose = !message.poll.closed && conversation.role && !conversation.closed &&
+    (message.mine || manages(conversation))
   return [
     mayVote && message.poll.myVotes.length > 0 && ['close', t('Take back my vote'), () => vote(chat, message, [])],
     mayClose && ['stop', t('Close poll'), () => close(chat, message)],
@@ -52,10 +54,11 @@ export function menuEntries(chat, message) {
  * Why the user cannot vote, or an empty text.
  * @param {PollMessage} message @param {import('/client.js').Conversation} conversation
  */
-function obstacleTo({ poll, state }, { role, silencedUntil }) {
+function obstacleTo({ poll, state }, { role, silencedUntil, closed }) {
   if (poll.closed) return t('This poll is closed.')
   if (state === 'failed') return t('Not sent')
-  if (!role) return explain({ code: 'not_member' })
+  if (closed) return t('This group is closed.')
+  if (!role) return t('Only members can vote.')
   return silencedUntil ? t('You are silenced here.') : ''
 }
 
@@ -74,7 +77,7 @@ function vote(chat, message, options) {
 /** @param {any} error the refusal of a vote */
 function reasonFor(error) {
   if (error.code !== 'not_allowed') return explain(error)
-  if (/closed/.test(error.message)) return t('This poll is closed.')
+  if (/closed/.test(error.message) && !/group/.test(error.message)) return t('This poll is closed.')
   return /question/.test(error.message) ? t('The question has changed.') : explain(error, 'send')
 }
 

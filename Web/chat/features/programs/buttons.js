@@ -4,6 +4,7 @@ import { t } from '../../base/language.js'
 import { roost } from '../../base/roost.js'
 import { nameOf } from '../../base/text/summary.js'
 import { note } from '../../base/ui/notes.js'
+import { mayRespond } from '../../conversation/rights.js'
 import { webAddress } from '../previews/link.js'
 
 /**
@@ -21,9 +22,8 @@ export function draw(place, chat, message) {
   place.message = message
   if (!message.buttons) return place.replaceChildren(place.drawing = '')
   const { items, pressed, for: meant } = message.buttons
-  const { role, silencedUntil, blocked } = chat.conversation
   const isForOthers = meant.length > 0 && !meant.includes(String(roost.me?.id))
-  const disabled = isForOthers || !role || blocked || Boolean(silencedUntil)
+  const disabled = isForOthers || !mayRespond(chat.conversation) || chat.conversation.blocked
   const drawing = JSON.stringify([items, pressed, disabled])
   if (drawing === place.drawing) return
   place.drawing = drawing

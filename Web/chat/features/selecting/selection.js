@@ -3,13 +3,13 @@ import { t } from '../../base/language.js'
 import { show as showDialog } from '../../base/on-demand.js'
 import { roost } from '../../base/roost.js'
 import { routeOf } from '../../base/route.js'
-import { leads } from '../../base/text/summary.js'
 import { ask } from '../../base/ui/ask.js'
 import { copyText } from '../../base/ui/clipboard.js'
 import { note } from '../../base/ui/notes.js'
 import { allAtOnce, oneByOne, report } from '../../conversation/batch.js'
 import { letterOf } from '../../conversation/composer/formatting.js'
 import { lookUp } from '../../conversation/gone.js'
+import { manages } from '../../conversation/rights.js'
 import { contentToCopy } from '../later/marks.js'
 import { MAX_PICKS, Picks, canPick } from './picks.js'
 import { transcript } from './transcript.js'
@@ -204,7 +204,7 @@ class Selection {
     const asked = this.#messages
     if (!asked.length || !chat.conversation.role) return
     const forAll = t('Delete for everyone')
-    const mayDeleteForAll = leads(chat.conversation) || asked.every(({ mine }) => mine)
+    const mayDeleteForAll = manages(chat.conversation) || asked.every(({ mine }) => mine)
     const question = asked.length === 1 ? t('Delete this message?')
       : t('Delete {count} messages?', { count: asked.length })
     const answer = await ask(question, [...mayDeleteForAll ? [forAll] : [], t('Delete for me')])

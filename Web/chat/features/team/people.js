@@ -56,7 +56,7 @@ export async function people(onChanged) {
 }
 
 /** Admins come first, then members, guests, the disabled and the removed. The order stays while the list is open. */
-async function everybody() {
+export async function everybody() {
   let page = await roost.team.people({ limit: 1000 })
   const all = page.items
   while (page.cursor) {
@@ -75,7 +75,7 @@ const detailOf = person => [handleOf(person), person.role === 'admin' && t('Admi
 /** @param {Person} person */
 const wordsOf = person => [
   person.name, detailOf(person), person.guest ? t('Guest') : '',
-  person.removed ? t('Removed') : person.disabled ? t('Disabled') : '',
+  person.removed ? t('Removed') : person.disabled ? t('Disabled') : person.joined ? '' : t('Not joined yet'),
 ].join(' ')
 
 /** @param {Person} person @param {() => void} onChanged */
@@ -107,7 +107,7 @@ function entriesFor(person, onChanged) {
   const entry = (symbol, label, change, question) =>
     [symbol, label, async () => (!question || await ask(question, [label])) && save(change)]
   return [
-    mayReset && !disabled && ['link', t('Reset password'), () => resetLink(person.id, name)],
+    mayReset && !disabled && ['link', person.joined ? t('Reset password') : t('Create link'), () => resetLink(person)],
     !isAdmin && !guest && !disabled && !bot && entry('person', t('Make admin'), { role: 'admin' },
       t('{name} will be able to manage the team and all its accounts.', { name })),
     isAdmin && entry('person', t('Dismiss as admin'), { role: 'user' },
@@ -138,13 +138,20 @@ async function makeGuest(name, save) {
   await save({ guest: true, leaveDefaultGroups: leave.control.checked })
 }
 
-/** @param {string} id @param {string} name */
-async function resetLink(id, name) {
-  const question =
-    t('Whoever has the link can choose a new password for {name}, who is told that you made it.', { name })
+/**
+ * Makes and shows a link that sets a password. That also hands a placeholder over to its person.
+ * @param {Person} person
+ */
+export async function resetLink(person) {
+  const { id, joined } = person
+  const name = nameWithHandle(person)
+  const question = joined
+    ? t('Whoever has the link can choose a new password for {name}, who is told that you made it.', { name })
+    : t('Whoever has the link takes over the account of {name}, with all its chats. An earlier link ends.', { name })
   const link = await ask(question, [t('Create link')]) && await attempt(roost.team.createResetLink(id), 'resetLink')
   if (!link) return
-  openDialog(t('Reset password'),
-    element('p', {}, t('Give this link only to {name}. It works once, for a day.', { name })),
+  const advice = joined ? t('Give this link only to {name}. It works once, for a day.', { name })
+    : t('Give this link only to {name}. It works once, for 14 days.', { name })
+  openDialog(joined ? t('Reset password') : t('Not joined yet'), element('p', {}, advice),
     linkBox(`reset=${link.code}`, false))
 }

@@ -78,7 +78,7 @@ export async function nameAndLogo() {
 
 export async function access() {
   const [settings, provider] = await Promise.all([roost.team.settings(), providerLabel()])
-  const { registration, registrationLocked, membersInvite, requireTotp, signOnNeedsInvite } = settings
+  const { registration, registrationLocked, membersInvite, membersErase, requireTotp, signOnNeedsInvite } = settings
   const warning = t('Anybody who reaches this server can create an account and join the open and default groups.')
   const open = setting(t('Open registration'), registration === 'open', async isOn => {
     if (isOn && !await ask(warning, [t('Turn on')])) return false
@@ -87,16 +87,19 @@ export async function access() {
   open.control.disabled = registrationLocked
   const invite = setting(t('Members can invite'), membersInvite, isOn => save({ membersInvite: isOn }),
     t('Everybody but guests can make links that create an account.'))
+  const erase = setting(t('Leavers can take their messages'), membersErase, isOn => save({ membersErase: isOn }),
+    t('Whoever deletes their account may delete all their messages with it.'))
   const totp = setting(t('Require a second factor'), requireTotp, isOn => save({ requireTotp: isOn }),
     t('Whoever has none must set one up when they next sign in with a password.'))
   const signOn = setting(t('Single sign-on needs an invite'), signOnNeedsInvite,
     isOn => save({ signOnNeedsInvite: isOn }),
     t('Newcomers then need a link, even if registration is open or the server admits everybody.'))
   signOn.hidden = !provider && !signOnNeedsInvite
-  return following(element('div', {}, open, invite, totp, signOn), told => {
+  return following(element('div', {}, open, invite, erase, totp, signOn), told => {
     signOn.show(told.signOnNeedsInvite)
     open.show(told.registration === 'open')
     invite.show(told.membersInvite)
+    erase.show(told.membersErase)
     totp.show(told.requireTotp)
   })
 }

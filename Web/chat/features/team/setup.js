@@ -29,9 +29,12 @@ export function show() {
     heading(1, t('Add a logo'), t('It appears on the sign-in page, in the tab and on invites.')), logoPicker(),
   ], t('Continue'), askForGroup, 'team'))
 
-  function askForGroup() {
+  async function askForGroup() {
+    // An import may have brought a general group.
+    if ((await roost.team.settings()).defaultGroups.length) return offerLink()
     const form = step([
       heading(2, t('Create a first group'), t('Every new colleague joins it.')),
+      element('small', {}, t('Skip this if you will import from Slack, which brings your groups.')),
       field(t('Name'), { name: 'name', value: t('General'), required: true, pattern: '.*\\S.*', maxLength: 256 }),
     ], t('Create group'), ({ name }) => createGroup(name.trim()), 'team')
     form.append(wayOut(offerLink, t('Skip')))

@@ -1,6 +1,7 @@
 import { addToDraft, draftOf, dropDraft, loadDrafts } from '../../conversation/drafts.js'
 import { placesBeforeUpdate } from '../../conversation/list/places.js'
 import { hasEarlierUnread } from '../../conversation/list/read-mark.js'
+import { openChat } from '../../conversation/open-chat.js'
 // The client loads this when it is first needed, by when the node that served the page may have failed.
 import '../../client/thread.js'
 import { Follower, element, icon, listen, write } from '../../base/dom.js'
@@ -112,7 +113,7 @@ export class ThreadPanel extends Follower {
     /** @type {{ close(): void }[]} What this attempt has opened, until the panel shows it. */
     const opened = []
     try {
-      const chat = await roost.open(this.#conversationId, { history: 1 })
+      const chat = await openChat(this.#conversationId, this.#route)
       opened.push(chat)
       if (!this.isConnected) return
       const drafts = loadDrafts()
@@ -157,7 +158,9 @@ export class ThreadPanel extends Follower {
   #show(thread, shown, place) {
     const isJumping = this.#route.reply > 0
     this.#thread = thread
-    this.#chatLink.hidden = this.#composer.hidden = this.#follow.hidden = false
+    this.#chatLink.hidden = false
+    this.#composer.hidden = false
+    this.#follow.hidden = Boolean(shown.isBrowsed)
     this.#chatLink.href = addressOf(thread.id)
     this.#composer.show(shown, !isJumping && this.#focused === this)
     this.untilRemoved(thread.subscribe(state => this.#draw(state)), () => this.#leave(thread))

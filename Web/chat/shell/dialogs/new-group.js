@@ -8,18 +8,25 @@ import { field, form, openDialog, option } from '../../base/ui/dialog.js'
 import { groupCreator } from '../../conversation/groups/creation.js'
 import { descriptionField } from '../../conversation/groups/description.js'
 
+/** A private group of the user and at most so many others needs no name. */
+const MAX_WITHOUT_NAME = 8
+
 /** Makes a group and opens it. Invite links are offered if they are wanted, or if nobody else is in it. */
 export function show(wantsLink = false) {
   const route = routeOf()
   const createGroup = groupCreator()
   const picker = document.createElement('roost-people')
-  const name = field(t('Name'), { name: 'name', required: true, maxLength: 256, autocomplete: 'off' })
+  const name = field(t('Name'), {
+    name: 'name', maxLength: 256, autocomplete: 'off', placeholder: t('Optional for a few people'),
+  })
   const fields = [name, descriptionField(), rules(), picker]
   const dialog = openDialog(t('New group'), form({}, fields, t('Create group'), async values => {
     const people = [...picker.chosen.keys()]
+    const needsName = values.visibility || values.type || !people.length || people.length > MAX_WITHOUT_NAME
+    if (needsName && !values.name.trim()) return askForName(name.control)
     const description = values.description.trim()
     const membersAdd = values.visibility === 'open' || undefined
-    const group = { ...values, name: values.name.trim(), description, people, membersAdd }
+    const group = { ...values, name: values.name.trim() || undefined, description, people, membersAdd }
     const chat = await attempt(createGroup(group))
     if (!chat) return
     dialog.close()
@@ -31,6 +38,12 @@ export function show(wantsLink = false) {
   // A stray click beside the dialog must not throw the choice away.
   dialog.closedBy = 'closerequest'
   name.querySelector('input').focus()
+}
+
+/** The browser says in its own words that the field must be filled in. */
+function askForName(input) {
+  Object.assign(input, { value: '', required: true }).reportValidity()
+  input.form.addEventListener('click', () => { input.required = false }, { once: true, capture: true })
 }
 
 /** People join an open group or a channel to read it, so those show their history unless the user has decided. */

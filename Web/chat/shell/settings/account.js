@@ -95,12 +95,14 @@ const logout = () => unsubscribe().catch(() => {}).then(() => roost.logout())
 
 /** The node wants the password again, if there is one: somebody else may sit at this device. */
 async function deletion() {
-  const { passwords = true } = await admission()
+  const { passwords = true, team, members_erase } = await admission()
+  const mayErase = !team || members_erase
   const warning = element('p', {}, t('Your account is deleted for good. Nobody can bring it back.'))
   const password = passwords && roost.me?.hasPassword ? field(t('Password'), {
     name: 'password', type: 'password', required: true, autocomplete: 'current-password',
   }) : ''
-  const messages = option(t('Also delete all my messages, for everyone'), { name: 'messages' })
+  const messages = mayErase ? option(t('Also delete all my messages, for everyone'), { name: 'messages' })
+    : element('p', {}, t('Your messages stay with the team.'))
   const end = (/** @type {Values} */ values) => leave(t('Delete my account'), async () => {
     await roost.deleteAccount(values.password, { messages: values.messages ? 'remove' : 'keep', code: values.code })
     noteAfterReload(t('Your account has been deleted'))

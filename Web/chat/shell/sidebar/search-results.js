@@ -19,7 +19,7 @@ const NOBODY = { people: [], more: '' }
 /** The search is loaded like a dialog, when the user begins to type or wants to search one conversation. */
 export const show = (results, conversation) => results?.within(conversation)
 
-/** One field finds all: chats by their title, people to write to, open groups, and one's own messages. */
+/** One field finds all: chats by their title, people to write to, open groups, and all messages that one may read. */
 export class SearchResults extends Follower {
   #field = /** @type {HTMLInputElement} */ (this.parentElement.querySelector('#search'))
   #everywhere = this.#field.placeholder
@@ -132,7 +132,9 @@ export class SearchResults extends Follower {
       if (problem !== undefined) throw new Error(problem)
       // A node lists messages without words only if there is a filter, and a chat does not count as one.
       const after = words ? undefined : 0
-      return roost.searchPage(words, { ...page, after, conversationId: this.#within?.id, ...options, partial: true })
+      /** @type {import('/client.js').SearchOptions} */
+      const where = { conversationId: this.#within?.id, scope: roost.me?.guest ? undefined : 'open' }
+      return roost.searchPage(words, { ...page, after, ...where, ...options, partial: true })
     }, () => this.#draw())
     const name = this.#name = this.#within || operators.length ? '' : words
     this.#text = text

@@ -26,13 +26,19 @@ const styled = new Promise(resolve => document.head.append(
  * @param {HTMLFormElement} form @param {Issuer[]} issuers @param {boolean} hasPasswords
  */
 export async function offer(form, issuers, hasPasswords) {
+  const buttons = await providerButtons(issuers)
+  form.querySelector('.providers')?.remove()
+  form.querySelector('label')?.before(buttons)
+  form.classList.toggle('without-passwords', !hasPasswords)
+}
+
+/** @param {Issuer[]} issuers @returns {Promise<HTMLElement>} */
+export async function providerButtons(issuers) {
   await styled
   const buttons = issuers.flatMap(({ name, login }) => login ? element('button', {
     type: 'button', className: 'primary', onclick: () => begin(name, login.label),
   }, t('Sign in with {name}', { name: login.label })) : [])
-  form.querySelector('.providers')?.remove()
-  form.querySelector('label')?.before(element('div', { className: 'providers' }, ...buttons, problem))
-  form.classList.toggle('without-passwords', !hasPasswords)
+  return element('div', { className: 'providers' }, ...buttons, problem)
 }
 
 /** @param {string} issuer @param {string} label */
@@ -82,9 +88,10 @@ export async function finish(signIn) {
   const { code: invite } = await signIn.readInvite()
   const onInviteRefused = (/** @type {unknown} */ reason) => refusedInvites.set(invite ?? '', reason)
   try {
-    const { id } = await roost.finishLogin({ ticket, url, invite, onInviteRefused })
-    // After an automatic trip, the place is the former user's chat.
-    if (await claimStorage(id) && isAutomatic) history.replaceState(null, '', location.pathname)
+    const resetCode = /^#reset=([\w-]+)/.exec(place)?.[1]
+    const { id } = await roost.finishLogin({ ticket, url, invite, resetCode, onInviteRefused })
+    // After an automatic trip, the place is the former user's chat. A placeholder's link is used up.
+    if ((await claimStorage(id) && isAutomatic) || resetCode) history.replaceState(null, '', location.pathname)
     return issuer
   } catch (/** @type {any} */ error) {
     // It is no error if the provider wants to see the user.
@@ -136,6 +143,7 @@ function report(error, name) {
     provider_unreachable: t('{name} cannot be reached. Try again in a moment.', { name }),
     account_disabled: t('Your account is disabled.'),
     account_taken: t('This account belongs to somebody else. Ask whoever runs this server.'),
+    conflict: t('You have another account here already. Ask whoever runs this server to join the two.'),
     no_storage: t('To sign in, allow this site to save data in your browser.'),
   }[error.code]
   const words = element('small', { lang: 'en', dir: 'ltr' }, error.message)

@@ -1,6 +1,7 @@
 import { element } from '../../base/dom.js'
 import { attempt } from '../../base/errors.js'
 import { t } from '../../base/language.js'
+import { show } from '../../base/on-demand.js'
 import { roost } from '../../base/roost.js'
 import { routeOf } from '../../base/route.js'
 import { howMany } from '../../base/text/summary.js'
@@ -20,7 +21,7 @@ export class OpenGroups extends Teaser {
 }
 
 /**
- * A group of the directory, with the button that leads into it.
+ * A group of the directory, with the buttons that lead into it. A closed one can only be looked at.
  * @param {import('/client.js').Listing} group
  */
 export function groupRow(group) {
@@ -33,7 +34,11 @@ export function groupRow(group) {
     route.go(group.id)
     chat.close()
   } }, isMember() ? t('Open chat') : t('Join'))
-  const row = personRow(faceOf(group), howMany(group.memberCount), button)
+  const view = element('button', {
+    type: 'button', className: 'link', onclick: () => show('conversation/groups/join.js', routeOf(view), group),
+  }, t('View'))
+  const buttons = isMember() ? [button] : group.closed ? [view] : [view, button]
+  const row = personRow(faceOf(group), howMany(group.memberCount), ...buttons)
   row.children[1].append(element('small', { className: 'description', dir: 'auto' }, group.description ?? ''))
   return row
 }

@@ -20,7 +20,7 @@ export function drawWaiting(welcome, chats, mentioned) {
   const [, list, more] = section.children
   const isMentioned = (/** @type {Conversation} */ chat) => hasMention(chat) || mentioned.has(chat.id)
   const rank = (/** @type {Conversation} */ chat) =>
-    chat.type === 'self' || hasFailure(chat) || isMentioned(chat) ? 0 : chat.peer ? 1 : 2
+    chat.type === 'self' || hasFailure(chat) || isMentioned(chat) ? 0 : chat.peer || chat.groupChat ? 1 : 2
   const shown = [...chats].sort((one, other) => rank(one) - rank(other)).slice(0, SHOWN)
   section.toggleAttribute('hidden', !chats.length)
   more.toggleAttribute('hidden', chats.length <= SHOWN)

@@ -15,6 +15,7 @@ export function dueTime(at, now) {
 const reasons = () => ({
   already_sent: t('It has already been sent.'),
   silenced: t('You are silenced here.'),
+  group_closed: t('This group is closed.'),
   blocked: t('You have blocked this person.'),
   unknown_user: t('This account has been deleted.'),
   unknown_message: t('The message that it answers is not there any more.'),
