@@ -35,19 +35,42 @@ ACCOUNT_ROUTES = [
     Route("GET /api/emoji", by=""),
     Route("GET /openapi.json", by=""),
     Route("GET /asyncapi.json", by=""),
-    Route("POST /api/register", LOGIN | {"invite": "$team_invite.code"}, by="", lingers=True),
+    Route(
+        "POST /api/register",
+        LOGIN | {"invite": "$team_invite.code"},
+        by="",
+        lingers=True,
+    ),
     Route("POST /api/login", LOGIN | {"username": "ann"}, by=""),
     Route("POST /api/token"),
     Route("POST /api/logout", {"everywhere": True}, by="colleague"),
     Route("GET /api/me"),
     Route("PUT /api/me", {"name": "Bob $name"}, by="bob", lingers=True),
-    Route("PUT /api/me", {"name": "Ann $name"}, case="in every group", grows=CHATS, lingers=True),
-    Route("DELETE /api/me", {"password": "$password", "messages": "remove"}, by="colleague", lingers=True),
+    Route(
+        "PUT /api/me",
+        {"name": "Ann $name"},
+        case="in every group",
+        grows=CHATS,
+        lingers=True,
+    ),
+    Route(
+        "DELETE /api/me",
+        {"password": "$password", "messages": "remove"},
+        by="colleague",
+        lingers=True,
+    ),
     Route("PUT /api/me/password", {"old": "$password", "new": "$id"}, by="colleague"),
-    Route("POST /api/password-reset", {"code": "$reset_code", "password": "$id"}, by=""),
+    Route(
+        "POST /api/password-reset", {"code": "$reset_code", "password": "$id"}, by=""
+    ),
+    Route("POST /api/password-reset/preview", {"code": "$reset_code"}, by=""),
     Route("POST /api/me/totp", {"password": "$password"}, by="colleague"),
     Route("PUT /api/me/totp", {"code": "$totp_code"}, by="colleague"),
-    Route("DELETE /api/me/totp", {"password": "$password", "code": "$recovery_code"}, by="colleague"),
+    Route(
+        "DELETE /api/me/totp",
+        {"password": "$password", "code": "$recovery_code"},
+        by="colleague",
+    ),
     Route("GET /api/me/tokens"),
     Route("POST /api/me/tokens", {"name": "$name"}, by="colleague"),
     Route("DELETE /api/me/tokens/$agent"),
@@ -58,7 +81,11 @@ ACCOUNT_ROUTES = [
     Route("GET /api/me/link-codes/$link.id", by="colleague"),
     Route("PUT /api/me/link-codes/$claimed_link.id", {}, by="colleague"),
     Route("DELETE /api/me/link-codes/$link.id", by="colleague"),
-    Route("POST /api/link", {"code": "$link.code", "device_id": "phone", "device_name": "Phone"}, by=""),
+    Route(
+        "POST /api/link",
+        {"code": "$link.code", "device_id": "phone", "device_name": "Phone"},
+        by="",
+    ),
     Route("POST /api/link/token", {"ticket": "$approved_claim.ticket"}, by=""),
     Route("GET /api/devices"),
     Route("DELETE /api/devices/$device", grows=CHATS),
@@ -139,6 +166,7 @@ MESSAGE_ROUTES = [
     Route("POST /api/threads/read", grows=CHATS),
     Route("GET /api/search?q=lunch", by="bob"),
     Route("GET /api/search?q=lunch", case="in every group", grows=CHATS),
+    Route("GET /api/search?q=lunch&scope=open", by="bob", case="in open groups", grows="the open groups"),
     Route("GET /api/search?has=poll&conversation_id=$everybody", by="bob", case="a rare kind"),
     Route("GET /api/sync?since=$recently", by="bob"),
     Route("GET /api/sync?since=0&limit=100", case="a page, in every group", grows=CHATS),
@@ -185,13 +213,34 @@ TEAM_ROUTES = [
     Route("DELETE /api/team/invites/$team_invite.id"),
     Route("POST /api/invites/$setup_code/admin", by="colleague"),
     Route("GET /api/team/people?limit=100"),
-    Route("PUT /api/team/people/$admin", {"role": "user"}, case="dismiss", lingers=True),
-    Route("PUT /api/team/people/$colleague", {"guest": True, "leave_default_groups": True}, case="make a guest"),
+    Route(
+        "PUT /api/team/people/$admin", {"role": "user"}, case="dismiss", lingers=True
+    ),
+    Route(
+        "PUT /api/team/people/$colleague",
+        {"guest": True, "leave_default_groups": True},
+        case="make a guest",
+    ),
     Route("POST /api/team/people/$colleague/reset-link"),
     Route("GET /api/team/people/$colleague/removal"),
     Route("POST /api/team/people/$colleague/removal", {}, lingers=True),
-    Route("POST /api/team/people/$veteran/removal", {}, case="an owner", grows=CHATS, lingers=True),
-    Route("POST /api/team/people/$guests_owner/removal", {}, case="the guests' owner", grows=MEMBERS, lingers=True),
+    Route(
+        "POST /api/team/people/$veteran/removal",
+        {},
+        case="an owner",
+        grows=CHATS,
+        lingers=True,
+    ),
+    Route(
+        "POST /api/team/people/$guests_owner/removal",
+        {},
+        case="the guests' owner",
+        grows=MEMBERS,
+        lingers=True,
+    ),
+    Route("GET /api/team/reports"),
+    Route("DELETE /api/team/reports/$everybody/$reported"),
+    Route("DELETE /api/team/conversations/$everybody/messages/$message.seq"),
     Route("GET /api/team/ownerless", grows="the groups"),
     Route("GET /api/team/ownerless/$ownerless", grows=MEMBERS),
     Route("PUT /api/team/ownerless/$ownerless", {"owner": "$bob"}),
@@ -199,14 +248,22 @@ TEAM_ROUTES = [
 
 PLAIN_ADMIN_READS = "log cluster partitions links health overview history auth keys apikeys hooks incoming-hooks team"
 ADMIN_ROUTES = [
-    *(Route(f"GET {path}") for path in ("/livez", "/healthz", "/readyz", "/metrics", "admin:/openapi.json")),
+    *(
+        Route(f"GET {path}")
+        for path in ("/livez", "/healthz", "/readyz", "/metrics", "admin:/openapi.json")
+    ),
     *(Route(f"GET /admin/{name}") for name in PLAIN_ADMIN_READS.split()),
     Route("GET /admin/users?limit=100"),
     Route("GET /admin/users?q=person1", case="search", grows="the matches"),
     Route("POST /admin/users", LOGIN),
     Route("GET /admin/users/$ann", grows="the cursors of the user's devices"),
     Route("DELETE /admin/users/$veteran?messages=remove", grows=CHATS, lingers=True),
-    Route("DELETE /admin/users/$guests_owner", case="the guests' owner", grows=MEMBERS, lingers=True),
+    Route(
+        "DELETE /admin/users/$guests_owner",
+        case="the guests' owner",
+        grows=MEMBERS,
+        lingers=True,
+    ),
     Route("GET /admin/users/$ann/conversations", grows=CHATS),
     Route("GET /admin/users/$ann/push"),
     Route("POST /admin/users/$colleague/disable"),
@@ -225,7 +282,9 @@ ADMIN_ROUTES = [
     Route("GET /admin/users/$ann/tokens"),
     Route("DELETE /admin/users/$ann/tokens/$agent"),
     Route("DELETE /admin/users/$protected/totp"),
-    Route("POST /admin/team", {}, grows="the accounts, among which it finds all admins"),
+    Route(
+        "POST /admin/team", {}, grows="the accounts, among which it finds all admins"
+    ),
     Route("POST /admin/take-over"),
     Route("GET /admin/group-invites", grows=INVITES),
     Route("DELETE /admin/conversations/$everybody/invites/$invite.id"),
@@ -237,7 +296,9 @@ ADMIN_ROUTES = [
     Route("GET /admin/conversations?q=everybody", case="search", grows="the groups"),
     Route("GET /admin/conversations/$everybody", grows=MEMBERS),
     Route("DELETE /admin/conversations/$large_group", grows=MEMBERS),
-    Route("POST /admin/conversations/$everybody/members", change("remove", "$colleague")),
+    Route(
+        "POST /admin/conversations/$everybody/members", change("remove", "$colleague")
+    ),
     Route("GET /admin/conversations/$everybody/messages"),
     Route("DELETE /admin/conversations/$everybody/messages/$message.seq"),
     Route("DELETE /admin/conversations/$everybody/incoming-hooks/$hook.id"),
@@ -256,41 +317,89 @@ ADMIN_ROUTES = [
 
 FRAMES = [
     Frame("send", NEW | {"content": "hello"}, lingers=True),
-    Frame("send", NEW | {"content": "hello", "conversation_id": "$few"}, case="in a small group"),
-    Frame("send", {"id": "$id", "to_user": "$colleague", "content": "hello"}, case="a first message"),
-    Frame("send", NEW | {"content": "hello", "thread": "$seqs.thread"}, case="in a long thread"),
+    Frame(
+        "send",
+        NEW | {"content": "hello", "conversation_id": "$few"},
+        case="in a small group",
+    ),
+    Frame(
+        "send",
+        {"id": "$id", "to_user": "$colleague", "content": "hello"},
+        case="a first message",
+    ),
+    Frame(
+        "send",
+        NEW | {"content": "hello", "thread": "$seqs.thread"},
+        case="in a long thread",
+    ),
     Frame("send", NEW | {"content": "hello", "mentions": ["all"]}, case="to @all"),
-    Frame("send", NEW | {"content": LONG_TEXT, "type": "markdown"}, case="long", grows=BODY),
+    Frame(
+        "send",
+        NEW | {"content": LONG_TEXT, "type": "markdown"},
+        case="long",
+        grows=BODY,
+    ),
     Frame("edit", NEW | {"seq": "$seqs.popular", "content": "$name"}),
-    Frame("edit", NEW | {"seq": "$message.seq", "content": LONG_TEXT}, case="long", grows=BODY),
+    Frame(
+        "edit",
+        NEW | {"seq": "$message.seq", "content": LONG_TEXT},
+        case="long",
+        grows=BODY,
+    ),
     Frame("delete", NEW | {"seq": "$message.seq"}),
     Frame("delete", NEW | {"seq": "$reply"}, case="in a long thread"),
     Frame("react", NEW | {"seq": "$message.seq", "emoji": ["🎉"]}, by="bob"),
-    Frame("react", NEW | {"seq": "$seqs.popular", "emoji": ["🎉"]}, by="colleague", case="after everybody"),
-    Frame("vote", NEW | {"seq": "$seqs.poll", "options": [1]}, by="colleague", case="after everybody"),
+    Frame(
+        "react",
+        NEW | {"seq": "$seqs.popular", "emoji": ["🎉"]},
+        by="colleague",
+        case="after everybody",
+    ),
+    Frame(
+        "vote",
+        NEW | {"seq": "$seqs.poll", "options": [1]},
+        by="colleague",
+        case="after everybody",
+    ),
     Frame("close_poll", NEW | {"seq": "$new_poll"}),
     Frame("pin", NEW | {"seq": "$message.seq"}),
     Frame("press", NEW | {"seq": "$buttons", "button": "yes"}, by="bob"),
     Frame("read", HERE | {"seq": "$message.seq"}, by="bob", lingers=True),
     Frame(
-        "read", HERE | {"seq": "$reply", "thread": "$seqs.thread"}, by="bob", case="a long thread", grows="the replies"
+        "read",
+        HERE | {"seq": "$reply", "thread": "$seqs.thread"},
+        by="bob",
+        case="a long thread",
+        grows="the replies",
     ),
     Frame("ack", {"n": 0}),
     Frame("typing", HERE, by="colleague"),
     Frame("focus", HERE),
     Frame("describe", HERE, by="colleague"),
     Frame("overview", {"id": "$id"}, by="colleague"),
-    Frame("append", HERE | {"seq": "$stream", "offset": 0, "text": LONG_TEXT}, grows=BODY),
+    Frame(
+        "append", HERE | {"seq": "$stream", "offset": 0, "text": LONG_TEXT}, grows=BODY
+    ),
     Frame("stop", HERE | {"seq": "$stream"}, by="bob"),
     Frame("resend", HERE | {"seq": "$stream", "offset": 0}, by="bob"),
-    Frame("subscribe", {"id": "$id", "presence": "$five_hundred"}, by="colleague", grows=BODY),
+    Frame(
+        "subscribe",
+        {"id": "$id", "presence": "$five_hundred"},
+        by="colleague",
+        grows=BODY,
+    ),
     Frame("token", {"id": "$id", "token": "$ann.token"}),
     Frame("ping"),
     Frame("call.start", {"id": "$id", "to_user": "$stranger"}, by="colleague"),
     Frame("call.answer", RINGING, by="callee"),
     Frame("call.decline", RINGING, by="callee"),
     Frame("call.alive", ANSWERED, by="callee"),
-    Frame("call.signal", ANSWERED | {"data": Repeated("x", 32_000)}, by="callee", grows=BODY),
+    Frame(
+        "call.signal",
+        ANSWERED | {"data": Repeated("x", 32_000)},
+        by="callee",
+        grows=BODY,
+    ),
     Frame("call.end", ANSWERED, by="callee"),
 ]
 
@@ -309,7 +418,9 @@ TOOLS = [
     Tool("react", CHAT | {"seq": "$message.seq", "emoji": "🎉"}),
 ]
 
-CHANGES_OF_USERS = "promote disable remove mark-bot mark-public reset-link delete tokens"
+CHANGES_OF_USERS = (
+    "promote disable remove mark-bot mark-public reset-link delete tokens"
+)
 COMMANDS = [
     Command("status"),
     Command("dashboard"),
@@ -319,11 +430,18 @@ COMMANDS = [
     Command("register --username $open_name --password $id"),
     Command("login --username ann --password $password"),
     Command("call --user $logged_in --endpoint me"),
-    Command("ws --user $logged_in --device-id $name --start now --conversation $everybody", grows=MEMBERS),
+    Command(
+        "ws --user $logged_in --device-id $name --start now --conversation $everybody",
+        grows=MEMBERS,
+    ),
     Command("users create --username $name --password $id"),
     Command("users list", grows=ACCOUNTS),
     Command("users search $bob.username", grows="the names"),
-    *(Command(f"users {name} --user-id $colleague") for name in CHANGES_OF_USERS.split()),
+    *(
+        Command(f"users {name} --user-id $colleague")
+        for name in CHANGES_OF_USERS.split()
+    ),
+    Command("users placeholder-links", grows=ACCOUNTS),
     Command("users demote --user-id $admin"),
     Command("users enable --user-id $disabled"),
     Command("users reset-password --username $colleague.username --password $id"),
@@ -348,13 +466,27 @@ COMMANDS = [
     Command("restore --from $backup --config $empty_cluster", grows=EVERYTHING),
     Command("take-over"),
     Command("export --rate 1000", grows=EVERYTHING, like="roost backup"),
-    Command("export --rate 1000 --user $colleague.username", case="a newcomer", grows="the messages"),
+    Command(
+        "export --rate 1000 --user $colleague.username",
+        case="a newcomer",
+        grows="the messages",
+    ),
     Command("export --rate 1000 --conversation $few", case="a small group"),
     Command("import --rate 1000 $records", grows="the file"),
-    Command("import --check --timezone UTC --from whatsapp $whatsapp", case="WhatsApp, a check", grows="the file"),
-    Command("import --check --from slack $slack", case="Slack, a check", grows="the file"),
+    Command(
+        "import --check --timezone UTC --from whatsapp $whatsapp",
+        case="WhatsApp, a check",
+        grows="the file",
+    ),
+    Command(
+        "import --check --from slack $slack", case="Slack, a check", grows="the file"
+    ),
     # This comes last, because it adds more accounts than the team had.
-    Command("import --rate 1000 --from telegram $telegram", case="Telegram", grows="the file"),
+    Command(
+        "import --rate 1000 --from telegram $telegram",
+        case="Telegram",
+        grows="the file",
+    ),
 ]
 
 OPERATIONS: list[Operation] = [

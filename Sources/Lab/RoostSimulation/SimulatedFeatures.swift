@@ -10,7 +10,7 @@ package struct SimulatedFeatures: Sendable {
             AccessWatch.self, AdmissionWatch.self, AnswerWatch.self, FootprintWatch.self, HookWatch.self,
             ListWatch.self, RestoreWatch.self, OldCopyWatch.self, ThreadWatch.self, PollWatch.self, VoiceCallWatch.self,
             RevisionWatch.self, ButtonWatch.self, TeamWatch.self, ScheduleWatch.self, NewsWatch.self, RemovalWatch.self,
-            DeviceLinkWatch.self,
+            DeviceLinkWatch.self, OpenGroupWatch.self,
         ]
     }
 

@@ -12,7 +12,9 @@ export const CHANGES = { ...PROFILE_CHANGES, ...ACCOUNT_CHANGES, ...CONVERSATION
 
 /** The routes and frames that no change plays, by the reason. */
 const NOT_PLAYED = {
-  'It stores nothing.': ['POST /api/qr-code', 'POST /api/login/begin', 'POST /admin/login/begin', 'ping'],
+  'It stores nothing.': [
+    'POST /api/qr-code', 'POST /api/login/begin', 'POST /admin/login/begin', 'POST /api/password-reset/preview', 'ping',
+  ],
   'It needs a provider with a login page. It creates a token and an account, as played routes do.': [
     'POST /api/login/finish', 'POST /admin/login/finish',
   ],

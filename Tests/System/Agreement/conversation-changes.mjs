@@ -57,6 +57,19 @@ export const CONVERSATION_CHANGES = {
   'deleted by the operator': ofGroup((o, id) => o.operator.call(`DELETE /admin/conversations/${id}`)),
   'gets other rules': ofGroup((o, id) =>
     setUp(o, id, { slow_seconds: 30, visibility: 'open', ttl: 86_400, members_add: true })),
+  'is closed': ofGroup((o, id) => setUp(o, id, { closed: true })),
+  'is reopened': async (o, name) => {
+    const id = await o.group(name, [o.bob])
+    await setUp(o, id, { closed: true })
+    return () => setUp(o, id, { closed: false })
+  },
+  'an admin of the team manages it from outside': async (o, name) => {
+    const id = await o.group(name, [], { owner: o.dee, visibility: 'open' })
+    return async () => {
+      await o.members(o.ann, id, 'add', o.bob)
+      await setUp(o, id, { name: o.text('Group'), closed: true })
+    }
+  },
   'loses its name': ofGroup((o, id) => setUp(o, id, { name: null })),
 
   'a group is renamed': ofRoom((o, id) => setUp(o, id, { name: o.text('Group') })),

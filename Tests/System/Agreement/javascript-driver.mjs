@@ -226,7 +226,7 @@ const summaryOf = ({ type, title, lastMessage, ttl, history, unread, mentions, c
   name: type === 'direct' ? null : title, ttl, history, unread, mentions, clearedTo,
   last: lastMessage?.seq ?? null, lastText: lastMessage?.text ?? null,
   muted: own.muted, archived: own.archived, pinned: own.pinned,
-  visibility: own.visibility, membersAdd: own.membersAdd,
+  visibility: own.visibility, membersAdd: own.membersAdd, closed: own.closed,
   threadUnread: own.threadUnread, threadMentions: own.threadMentions, totalUnread: own.totalUnread,
   members: Object.fromEntries(members.map(({ id, role }) => [id, role])),
 })

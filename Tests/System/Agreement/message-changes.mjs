@@ -86,6 +86,15 @@ export const MESSAGE_CHANGES = {
     await o.bob.call('POST /api/reports', message)
     await o.operator.call(`DELETE /admin/reports/${message.conversation_id}/${message.seq}`)
   }),
+  'an admin of the team handles reports': async (o, name) => {
+    const id = await o.group(name, [o.bob], { owner: o.dee, visibility: 'open' })
+    const [harmless, secret] = [await o.message(o.dee, id), await o.message(o.dee, id)]
+    await o.bob.call('POST /api/reports', harmless)
+    return async () => {
+      await o.ann.call(`DELETE /api/team/reports/${id}/${harmless.seq}`)
+      await o.ann.call(`DELETE /api/team/conversations/${id}/messages/${secret.seq}`)
+    }
+  },
   'the operator deletes': ofMessage('dee', (o, message) =>
     o.operator.call(`DELETE ${pathOf(message, 'admin')}/messages/${message.seq}`)),
 

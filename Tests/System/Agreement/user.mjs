@@ -136,7 +136,7 @@ export const summaryOf = ({ last_message: last, unread, mentions, ...more }) => 
   threadUnread: more.thread_unread, threadMentions: more.thread_mentions, totalUnread: more.total_unread,
   name: more.name, ttl: more.ttl, history: more.history, visibility: more.visibility,
   membersAdd: more.members_add ?? false, clearedTo: more.cleared_to, archived: more.archived, pinned: more.pinned,
-  muted: more.muted_until > Date.now() / 1_000,
+  muted: more.muted_until > Date.now() / 1_000, closed: more.closed ?? false,
 })
 
 /** A node's message, in the form in which drivers show it. */

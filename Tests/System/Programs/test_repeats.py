@@ -36,7 +36,7 @@ HOW_A_REPEAT_IS_HARMLESS = {
         /admin/remove /admin/users/{user_id}/disable /admin/users/{user_id}/enable /admin/users/{user_id}/removal
         /admin/users/{user_id}/logout /admin/conversations/{conversation_id}/members /admin/data/begin
         /admin/data/read /admin/data/losses /admin/data/piece /admin/data/backed-up /admin/hooks/{name}/pause
-        /admin/hooks/{name}/resume /admin/readmissions""",
+        /admin/hooks/{name}/resume /admin/readmissions /api/password-reset/preview""",
 }
 
 
@@ -54,7 +54,11 @@ class Credentials:
     def __init__(self, user: User, group: str, kind: str) -> None:
         self.user = user
         self.kind = kind
-        self.path = f"/conversations/{group}/incoming-hooks" if kind == "hooks" else "/me/tokens"
+        self.path = (
+            f"/conversations/{group}/incoming-hooks"
+            if kind == "hooks"
+            else "/me/tokens"
+        )
         self.wanted = {"name": "Alerts", "request_id": str(uuid.uuid4())}
 
     def create(self, node: int = 0, **change: str) -> Json:
@@ -69,7 +73,10 @@ class Credentials:
         if self.kind == "hooks":
             return bool(request("POST", made["url"], {"text": "a"})[0] == 200)
         ping = {"jsonrpc": "2.0", "id": 1, "method": "ping"}
-        return bool(request("POST", self.user.team.urls[0] + "/mcp", ping, made["token"])[0] == 200)
+        return bool(
+            request("POST", self.user.team.urls[0] + "/mcp", ping, made["token"])[0]
+            == 200
+        )
 
 
 @pytest.fixture(params=["hooks", "tokens"])
@@ -77,7 +84,9 @@ def credentials(request: pytest.FixtureRequest, ann: User, group: str) -> Creden
     return Credentials(ann, group, request.param)
 
 
-def test_a_repeat_at_any_node_gives_a_working_secret_and_one_record(credentials: Credentials) -> None:
+def test_a_repeat_at_any_node_gives_a_working_secret_and_one_record(
+    credentials: Credentials,
+) -> None:
     made = [credentials.create(node) for node in range(3)]
     assert all(map(credentials.works, made))
     assert credentials.ids() == list({each["id"] for each in made})
@@ -91,19 +100,38 @@ def test_attempts_at_the_same_time_leave_one_record(credentials: Credentials) ->
 
 
 def test_another_request_creates_another(credentials: Credentials) -> None:
-    made = [credentials.create(), credentials.create(name="Other"), credentials.create(request_id=str(uuid.uuid4()))]
+    made = [
+        credentials.create(),
+        credentials.create(name="Other"),
+        credentials.create(request_id=str(uuid.uuid4())),
+    ]
     assert sorted(credentials.ids()) == sorted(each["id"] for each in made)
-    assert credentials.user.attempt("POST", credentials.path, {"name": "a", "request_id": "1"})[0] == 400
+    assert (
+        credentials.user.attempt(
+            "POST", credentials.path, {"name": "a", "request_id": "1"}
+        )[0]
+        == 400
+    )
 
 
 def test_a_repeat_succeeds_when_the_limit_is_reached(credentials: Credentials) -> None:
     first = credentials.create()
-    until(lambda: credentials.user.attempt("POST", credentials.path, {"name": "a"})[0] == 400)
+    until(
+        lambda: (
+            credentials.user.attempt("POST", credentials.path, {"name": "a"})[0] == 400
+        )
+    )
     assert credentials.create() == first
 
 
-def test_another_user_learns_no_secret_by_the_same_id(bob: User, group: str, credentials: Credentials) -> None:
-    credentials.user.call("POST", f"/conversations/{group}/members", {"action": "promote", "user_ids": [bob.id]})
+def test_another_user_learns_no_secret_by_the_same_id(
+    bob: User, group: str, credentials: Credentials
+) -> None:
+    credentials.user.call(
+        "POST",
+        f"/conversations/{group}/members",
+        {"action": "promote", "user_ids": [bob.id]},
+    )
     theirs = Credentials(bob, group, credentials.kind)
     theirs.wanted = credentials.wanted
     assert theirs.create()["id"] != credentials.create()["id"]
@@ -113,7 +141,12 @@ def test_a_repeat_does_not_revive_what_was_revoked(credentials: Credentials) -> 
     revoked = credentials.create()
     # A token's secret depends on the second in which it was made, so this waits for the node's next second.
     other = Credentials(credentials.user, "", "tokens")
-    until(lambda: other.create(request_id=str(uuid.uuid4()))["created_at"] > revoked["created_at"])
+    until(
+        lambda: (
+            other.create(request_id=str(uuid.uuid4()))["created_at"]
+            > revoked["created_at"]
+        )
+    )
     credentials.user.call("DELETE", f"{credentials.path}/{revoked['id']}")
     status, _ = credentials.user.attempt("POST", credentials.path, credentials.wanted)
     assert status == (409 if credentials.kind == "hooks" else 200)
