@@ -43,10 +43,12 @@ def records(groups: int, messages: int) -> Iterator[Record]:
             **rules,
         }
         for member in ["writer", "reader"][: 2 if number < OWN_GROUPS else 1]:
-            yield {"record": "member", "user_id": member, **place}
+            role = "owner" if member == "writer" else "member"
+            yield {"record": "member", "user_id": member, "role": role, **place}
         end = time.time() - chance.uniform(3_600, 30 * 86_400)
         for seq in range(messages):
             said = {
+                "seq": seq + 1,
                 "sender_id": "writer",
                 "content": text(chance),
                 "sent_at": end - YEARS * (1 - seq / messages),
@@ -58,7 +60,7 @@ def call(path: str, body: Record | None = None, token: str = "") -> Any:
     headers = {"Content-Type": "application/json", "Authorization": f"Bearer {token}"}
     request = urllib.request.Request(
         f"http://127.0.0.1:{PORT}/api{path}",
-        body and json.dumps(body).encode(),
+        json.dumps(body).encode() if body else None,
         headers,
     )
     with urllib.request.urlopen(request) as response:
@@ -90,7 +92,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("program", type=lambda path: Path(path).resolve())
     parser.add_argument("--groups", type=int, default=1_500)
-    parser.add_argument("--messages", type=int, default=160, help="in each group")
+    parser.add_argument("--messages", type=int, default=60, help="in each group")
     parser.add_argument("--nodes", type=int, default=1)
     options = parser.parse_args()
     with (
@@ -107,7 +109,13 @@ def main() -> None:
         )
         Path(scratch, "all.jsonl").write_text("".join(lines))
         subprocess.run(
-            [options.program, "import", "all.jsonl", "--rate=1000"],
+            [
+                options.program,
+                "import",
+                "all.jsonl",
+                "--rate=1000",
+                "--user=reader=reader",
+            ],
             cwd=scratch,
             check=True,
         )

@@ -17,6 +17,8 @@ package struct SearchRoutes: FeaturePart {
     private static let maxLength = 256
     private static let maxWords = 64
     private static let maxFound: UInt32 = 50
+    /// The fewest messages that a partition is asked for.
+    private static let minShare: UInt32 = 5
 
     package let services: Services
 
@@ -48,11 +50,18 @@ package struct SearchRoutes: FeaturePart {
             filter?.mentioned == nil ? [] : try await node.ask(AccountRead(caller.user))?.blocked ?? []
         let footprint = try await coversOpenGroups ? request.allPartitions(at: node) : request.footprint(at: node)
         let named = read.request.partition(count: node.configuration.partitions)
-        let pages = await node.gather(from: named.map { [$0] } ?? footprint) { [read] _ in read }
+        // Every partition has open groups, so a small share from each usually fills the page.
+        if coversOpenGroups { read.limit = min(limit, max(Self.minShare, 3 * limit / UInt32(max(footprint.count, 1)))) }
+        var pages = await node.gather(from: named.map { [$0] } ?? footprint) { [read] _ in read }
+        var page = SearchPage.joining(pages.value.map(\.answer), limit: Int(limit))
+        if read.limit < limit, page.reached != nil, page.messages.count < limit {
+            read.limit = limit
+            pages = await node.gather(from: footprint) { [read] _ in read }
+            page = SearchPage.joining(pages.value.map(\.answer), limit: Int(limit))
+        }
         // Until all nodes are upgraded, only the user's own conversations are searched.
         let lacksOpenGroups = coversOpenGroups ? await !node.isUpgraded() : false
         let isIncomplete = try request.isIncomplete(pages.failure ?? (lacksOpenGroups ? .unavailable : nil))
-        let page = SearchPage.joining(pages.value.map(\.answer), limit: Int(limit))
         return .object {
             $0.objects("messages", page.messages.filter { !blocked.contains($0.sender) }) { json, message in
                 message.writeFields(to: &json)
