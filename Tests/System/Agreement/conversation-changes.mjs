@@ -77,6 +77,10 @@ export const CONVERSATION_CHANGES = {
   'a group gets a photo': ofRoom(async (o, id) => setUp(o, id, { avatar: `upload:${await o.upload(o.ann)}` })),
   'Bob mutes': ofRoom((o, id) => setOwn(o, id, { muted_until: Math.floor(Date.now() / 1_000) + 3_600 })),
   'Bob pins or archives': ofRoom((o, id) => setOwn(o, id, { [o.pick(['pinned', 'archived'])]: true })),
+  'Bob marks as unread': ofRoom(async (o, id) => {
+    const { last_message: last } = await o.bob.call(`GET /api/conversations/${id}`)
+    await setOwn(o, id, { unread_from: last?.seq ?? null })
+  }),
   'Bob chooses a level': ofRoom((o, id) => setOwn(o, id, { notify: o.pick(['all', 'mentions']) })),
   'promoted in a group': ofMember((o, id, person) => o.members(o.ann, id, 'promote', person)),
   'banned': ofMember((o, id, person) => o.members(o.operator, id, 'ban', person)),

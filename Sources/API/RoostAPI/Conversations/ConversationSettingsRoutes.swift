@@ -60,7 +60,13 @@ struct ConversationSettingsRoutes: FeaturePart {
         let settings = try SetMemberSettingsCommand(
             id, of: caller.user, mutedUntil: mutedUntil, isArchived: body.optional("archived"),
             isPinned: body.optional("pinned"), clearedTo: body.optional("cleared_to"))
-        if let level = try body.changed("notify") as NotifyLevel?? {
+        let level: NotifyLevel?? = try body.changed("notify")
+        if let from = try body.changed("unread_from") as UInt64?? {
+            let noMessage = Problem.invalid("unread_from must be null, or the seq of a message that you can read")
+            try await node.apply(
+                MarkUnreadCommand(id, of: caller.user, from: from), explaining: [.unknownMessage: noMessage])
+        }
+        if let level {
             try await node.apply(SetNotifyCommand(id, of: caller.user, to: level))
         }
         try await node.apply(settings)

@@ -93,7 +93,7 @@ extension JSONText {
         if !account.isGuest { field("guest", false) }
         if !account.disabled { field("disabled", false) }
         if !Person(account).isPlaceholder { field("joined", !account.isPlaceholder) }
-        if account.isRemoved { field("removed", true) }
+        if account.isRemoved, !Person(account).isRemoved { field("removed", true) }
         field("role", account.role.name)
         field("totp", account.security.factor != nil)
         field("has_password", !account.passwordHash.isEmpty)

@@ -20,6 +20,8 @@ package struct MemberSettings: Sendable, Hashable {
     package var isGone: Bool
     /// Which messages notify the member. If it is nil, the level of their account applies.
     package var notify: NotifyLevel?
+    /// The seq from which the member has marked the conversation as unread, until they next read it.
+    package var unreadFrom: UInt64?
     package init(
         mutedUntil: Int64 = 0, isArchived: Bool = false, isPinned: Bool = false, clearedTo: UInt64 = 0,
         hiddenAbove: UInt64? = nil, hidden: [UInt64] = [], isGone: Bool = false, notify: NotifyLevel? = nil
@@ -43,5 +45,6 @@ extension MemberSettings {
         json.field("archived", isArchived)
         json.field("pinned", isPinned)
         json.field("cleared_to", clearedTo)
+        json.field("unread_from", ifPresent: unreadFrom)
     }
 }

@@ -12,6 +12,8 @@ package struct Person: Sendable, Equatable {
     package var status: UserStatus?
     /// Whether the account is disabled, so that the user cannot sign in. It is false for a deleted account.
     package var isDisabled: Bool = false
+    /// Whether the user was disabled by being removed from the team. It is false for a bot.
+    package var isRemoved: Bool = false
     package var isGuest: Bool = false
     /// Whether an import has made the account for somebody who has not joined yet.
     package var isPlaceholder: Bool = false
@@ -48,6 +50,7 @@ extension Person: JSONRecord {
         if isPlaceholder { json.field("joined", false) }
         json.field("status", ifPresent: status)
         if isDisabled { json.field("disabled", true) }
+        if isRemoved { json.field("removed", true) }
         if isDeleted { json.field("deleted", true) }
     }
 }

@@ -15,6 +15,8 @@ package struct ConversationFrame: TextFrame, Sendable {
     /// Whether the members' profiles in `description` may be old or missing, because a partition that stores them could
     /// not be reached.
     package var hasOldProfiles: Bool = false
+    /// Whether the user has marked the conversation as unread.
+    package var isMarkedUnread: Bool = false
     package var hasLeft: Bool { description == nil }
 
     package init(_ conversation: ConversationID, _ description: ByteBuffer, lastSeq: UInt64) {

@@ -62,6 +62,7 @@ struct NodeFeatures {
             Assignment(ScheduleDuty(seed: seeds.next())),
             Assignment(RemovalDuty(proposalTimeoutMilliseconds: timeout, seed: seeds.next())),
             Assignment(NewDirectDuty()),
+            Assignment(UnarchiveDuty()),
         ]
     }
 }

@@ -3,7 +3,7 @@ package import RoostModel
 internal import RoostProtocol
 
 enum NotificationsFeature: Feature {
-    static let commands: [any StoredCommand.Type] = [SetNotifyCommand.self]
+    static let commands: [any StoredCommand.Type] = [SetNotifyCommand.self, MarkUnreadCommand.self]
     static let reads: [any DeclaredRead.Type] = [NotifyPreferencesRead.self, NoticesRead.self]
 }
 

@@ -240,6 +240,7 @@ extension Person: WireValue {
         isBot = account.profile.isBot
         revision = account.profile.revision
         isDisabled = account.disabled && !account.isDeleted
+        isRemoved = isDisabled && account.isRemoved && !isBot
         status = account.profile.status
         isGuest = account.isGuest
         isPublic = account.security.isPublic
@@ -251,7 +252,8 @@ extension Person: WireValue {
         buffer.writeID(user)
         buffer.writeText(username)
         Widened(name, about).encode(into: &buffer)
-        Widened(avatar, isBot ? true : nil).encode(into: &buffer)
+        // Older nodes read `false` as a person, so it can stand for a removed one.
+        Widened(avatar, isBot || isRemoved ? isBot : nil).encode(into: &buffer)
         let accessBits: UInt8 = (isGuest ? 16 : 0) | (isPublic ? 32 : 0) | (isPlaceholder ? 64 : 0)
         buffer.writeByte(
             (isDeleted ? 1 : 0) | (revision > 0 ? 2 : 0) | (isDisabled ? 4 : 0) | (status == nil ? 0 : 8) | accessBits)
@@ -268,6 +270,7 @@ extension Person: WireValue {
         about = nameAndAbout.second
         avatar = avatarAndBot.first
         isBot = avatarAndBot.second == true
+        isRemoved = avatarAndBot.second == false
         let bits: UInt8 = try buffer.readBits("flag", below: 128)
         if bits & 8 != 0 { status = try UserStatus(reading: &buffer) }
         isDisabled = bits & 4 != 0

@@ -130,15 +130,18 @@ extension MemberSettings: WireValue, BinaryCodable {
         buffer.writeFlag(isArchived)
         buffer.writeFlag(isPinned)
         buffer.writeVarint(clearedTo)
-        buffer.writeOptional(hiddenAbove)
+        Widened(hiddenAbove, unreadFrom).encode(into: &buffer)
         buffer.writeArray(hidden)
         WidenedFlag(isGone, notify).encode(into: &buffer)
     }
 
     package init(reading buffer: inout some WireSource) throws(PeerCodecError) {
         try self.init(
-            mutedUntil: buffer.read(), isArchived: buffer.read(), isPinned: buffer.read(), clearedTo: buffer.read(),
-            hiddenAbove: buffer.read(), hidden: buffer.read())
+            mutedUntil: buffer.read(), isArchived: buffer.read(), isPinned: buffer.read(), clearedTo: buffer.read())
+        let seqs: Widened<UInt64, UInt64> = try buffer.read()
+        hiddenAbove = seqs.first
+        unreadFrom = seqs.second
+        hidden = try buffer.read()
         let more: WidenedFlag<NotifyLevel> = try buffer.read()
         isGone = more.first
         notify = more.second

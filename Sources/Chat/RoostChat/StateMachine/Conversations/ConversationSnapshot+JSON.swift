@@ -77,6 +77,7 @@ extension ConversationFrame {
         var json = JSONText()
         json.conversation(conversation, people)
         self.init(conversation.id, json.bytes, lastSeq: conversation.lastSeq)
+        isMarkedUnread = conversation.settings.unreadFrom != nil
     }
 }
 

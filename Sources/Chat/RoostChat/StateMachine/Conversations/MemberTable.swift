@@ -100,6 +100,13 @@ struct MemberTable: Sendable {
     /// In a direct conversation: whether one of the two accounts is deleted.
     var isClosed: Bool { settings.values.contains { $0.isGone } }
 
+    /// The other member of a direct conversation, if they have archived it and neither muted it nor blocked the sender.
+    func unmutedArchiver(other sender: UserID, at time: Int64) -> UserID? {
+        settings.first { user, own in
+            own.isArchived && user != sender && own.mutedUntil <= time && own.hiddenAbove == nil
+        }?.key
+    }
+
     mutating func set(_ changed: MemberSettings, of user: UserID) {
         settings[user] = changed == MemberSettings() ? nil : changed
     }

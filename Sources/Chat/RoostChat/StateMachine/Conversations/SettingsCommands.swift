@@ -55,6 +55,7 @@ package struct SetMemberSettingsCommand: Sendable, Equatable, RevisedCommand, Wi
         let last = conversation.members.ranges(of: user).last?.through ?? conversation.lastSeq
         settings.clearedTo = max(settings.clearedTo, min(clearedTo ?? 0, last))
         settings.hidden = settings.hidden.filter { $0 > settings.clearedTo }
+        if settings.unreadFrom ?? .max <= settings.clearedTo { settings.unreadFrom = nil }
         state.set(settings, of: user, at: position, into: &output)
         return .done
     }

@@ -180,6 +180,7 @@ extension PartitionState {
         let mark: UInt64 = command.readMark(at: seq, from: formerMark)
         if isMessage, command.importedTime == nil {
             noteSending(command, mark: mark, from: formerMark, at: position, into: &output)
+            noteNews(from: command.sender, at: position, stamp: stamp, into: &output)
         }
         let row = MessageRow(
             conversation: command.conversation, seq: seq, index: index, sentAt: sentAt, id: command.id,
@@ -238,6 +239,7 @@ extension PartitionState {
         if limits.planted.contains(.ownUnread) { return }
         if command.details?.thread != nil, !limits.planted.contains(.replyMarksMainLine) { return }
         guard seq > 0 else { return }
+        noteReading(upTo: seq, by: sender, at: position, into: &output)
         let conversation = conversations[position].id
         conversations.reading(position) { $0.announceThreadCounts(to: sender, into: &output) }
         guard conversations[position].cursors.advance(user: sender, device: .reader, to: seq) else { return }

@@ -28,6 +28,8 @@ package struct ApplyOutput: Sendable {
     package var tokensRevoked: [UserRevocations] = []
     /// Both sides of each new direct conversation, which `NewDirectDuty` compares with the accounts.
     var openedDirect: [DirectSide] = []
+    /// Members who have got a message in an archived direct conversation, which `UnarchiveDuty` brings back.
+    var archivedWithNews: [(conversation: ConversationID, user: UserID)] = []
     /// A deleted account is ready for `ErasureDuty`.
     var hasAccountsToErase = false
     package var signingKeysChanged = false
@@ -57,6 +59,7 @@ package struct ApplyOutput: Sendable {
         revoked = []
         tokensRevoked = []
         openedDirect = []
+        archivedWithNews = []
         hasAccountsToErase = false
         signingKeysChanged = false
         ring = nil

@@ -30,6 +30,8 @@ struct ClientActivity: Sendable {
     mutating func noteTrace() { hasTraced = true }
     mutating func note(_ mark: CursorAdvance, now: UInt64) { readMarks.note(mark, now: now) }
 
+    mutating func forgetReadMark(in conversation: ConversationID) { readMarks.forget(conversation) }
+
     func recentReadMarks(now: UInt64) -> [CursorAdvance] { readMarks.marks(at: now) }
 
     /// Charges one signal to the rate limit. Returns false if the client sends signals too fast.

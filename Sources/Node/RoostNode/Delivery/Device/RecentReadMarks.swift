@@ -21,5 +21,7 @@ struct RecentReadMarks: Sendable {
         entries.append((mark, now + Self.lifetime))
     }
 
+    mutating func forget(_ conversation: ConversationID) { entries.removeAll { $0.mark.conversation == conversation } }
+
     func marks(at now: UInt64) -> [CursorAdvance] { entries.compactMap { $0.expiresAt > now ? $0.mark : nil } }
 }

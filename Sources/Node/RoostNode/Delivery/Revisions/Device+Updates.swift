@@ -120,6 +120,8 @@ extension Device {
             guard !wantsState || outdated.noteWritten(frame.text) || isRequested else { return }
             user.onCore { $0.reviewWatched(by: self) { _ in true } }
         }
+        // A read mark that is repeated after a fault would end the mark as unread.
+        if frame.isMarkedUnread { activity.forgetReadMark(in: conversation) }
         write(frame)
         guard wantsState, window.head(of: conversation) > frame.lastSeq else { return }
         _ = updates.note(.counts, in: conversation)
