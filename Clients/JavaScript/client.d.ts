@@ -144,6 +144,8 @@ export class Roost implements Live<RoostState> {
    * them. Both also come after each new connection.
    */
   on(event: 'settings' | 'team', listener: () => void): () => void
+  /** A request has not reached a node. While the `status` is `online`, something in between may have stopped it. */
+  on(event: 'unreachable', listener: () => void): () => void
   /**
    * A message of somebody else has arrived, once on this device, as programs that answer need it. A
    * streamed one comes when it has ended. Replies in threads come too: answer there with `thread: message.thread`.
@@ -516,6 +518,8 @@ declare class Conversations implements Live<ConversationsState> {
 
   /** Marks the main line as read, and with `threads` all of the conversation's threads too. */
   markRead(conversationId: string, options?: { threads?: boolean }): void
+  /** Sets `unreadFrom` to the `seq` of a message on all devices, until the user reads that far. Null clears it. */
+  markUnread(conversationId: string, from: number | null): Promise<void>
   /** `until`: milliseconds since 1970, by `roost.now()`; true: for ever; false: not any more. */
   mute(conversationId: string, until?: number | boolean): Promise<void>
   /** Null follows `me.notify`. */
@@ -562,12 +566,19 @@ export interface Conversation extends Rules {
   readonly peer: Person | null
   /** It may be a reply in a thread. */
   readonly lastMessage: Message | null
+  /**
+   * Somebody's reaction to the user's message with this `seq`, if no message has come since. Only a device that has
+   * got the change knows of it.
+   */
+  readonly lastReaction: { readonly user: User; readonly emoji: string; readonly seq: number } | null
   /** When the last message was sent, even if it is gone since. The list is sorted by it. */
   readonly activeAt: number
   /** The `seq` up to which one has read. `chat.jumpTo(readSeq)` loads the first unread message. */
   readonly readSeq: number
   /** The `seq` up to which one has cleared it, on any device; 0 if never. */
   readonly clearedTo: number
+  /** The `seq` from which the user has marked it as unread. The counts and `readSeq` do not change for that. */
+  readonly unreadFrom: number | null
   /** In the main line, without deleted and expired messages. 0 in a conversation that one has left. */
   readonly unread: number
   /** Unread ones that mention one. */
@@ -1266,6 +1277,8 @@ export interface User {
   readonly deleted: boolean
   /** An operator has closed their account, so they cannot sign in. */
   readonly disabled: boolean
+  /** They are disabled because they were removed from the team. */
+  readonly removed: boolean
   /** False for a placeholder: an import has made the account, and its person has not claimed it. */
   readonly joined: boolean
   /** It becomes null by itself when it ends. */

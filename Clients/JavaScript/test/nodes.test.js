@@ -33,6 +33,13 @@ test('a client that was given only URLs with TLS uses no other', () => {
   assert.equal(known.complete('http://10.0.0.1:8001/files/1?a'), 'https://example.org/chat/files/1?a')
 })
 
+test('the 401 of a proxy does not count against the token', async () => {
+  const fetch = async () => new Response('<h1>Sign in</h1>', { status: 401, headers: { 'www-authenticate': 'Basic' } })
+  const account = { token: async options => (options ? assert.fail('the token was renewed') : 'token') }
+  const http = new Http(nodes('https://example.org'), account, { ...environment(), fetch, pause: async () => {} })
+  await assert.rejects(http.get('/me'), { code: 'unreachable', retryable: true, message: /a proxy asks for a sign-in/ })
+})
+
 test('no request or upload follows a redirect away from TLS', async () => {
   const redirects = []
   const fetch = async (_, { redirect }) => redirects.push(redirect) && Response.json({})

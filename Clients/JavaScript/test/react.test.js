@@ -96,6 +96,10 @@ suite('the React guide', { skip }, () => {
       import { renderToString } from 'react-dom/server'
       import { root } from './${module}'
       globalThis.fetch = console.error = () => process.exit(1)
+      // Next.js fails the build of a page whose components do any of this while they render.
+      for (const [owner, name] of [[Date, 'now'], [performance, 'now'], [Math, 'random'], [crypto, 'getRandomValues']]) {
+        owner[name] = () => process.exit(2)
+      }
       process.stdout.write(renderToString(root))`)
     app.bundle('server.jsx', '--platform=node', '--outfile=server.cjs', '--log-level=warning')
     return app.run(process.execPath, 'server.cjs')

@@ -21,10 +21,12 @@ function device(context) {
   const id = cluster.conversation('group', [ann.id])
   const options = { ...ann.options, nodes: ['http://a', 'http://b'], store: memoryStore() }
   let count = 0
+  const network = { isDown: false }
   const fetch = async (url, request) => url.endsWith('/api/files')
     ? Response.json({ file_id: `${++count}`, upload: { method: 'PUT', url: `http://a/files/${count}`, headers: {} } })
-    : cluster.fetch(url, request)
+    : url.endsWith('/api/auth') ? Response.json({}, { status: network.isDown ? 502 : 200 }) : cluster.fetch(url, request)
   return {
+    network,
     sent: () => cluster.conversations.get(id).log.map(({ content }) => content),
     async start(upload) {
       const roost = new Roost(options, cluster.world({ fetch, upload }))
@@ -66,6 +68,20 @@ suite('an upload', () => {
     const answers = [refused(503), refused(503), refused(403), stored()]
     const { chat } = await device(context).start(async () => answers.shift())
     assert.equal((await chat.send({ files })).attachments[0].id, '2')
+  })
+
+  test('that a proxy keeps cutting off fails, unless nothing else gets through either', async context => {
+    let tries = 0
+    const cut = device(context)
+    const { roost, chat } = await cut.start(async () => {
+      cut.network.isDown = ++tries <= 12
+      throw new Error('the upload was interrupted')
+    })
+    let reports = 0
+    roost.on('unreachable', () => reports++)
+    await assert.rejects(chat.send({ files }), { code: 'upload_cut' })
+    assert.equal(tries, 12 + 4 * 2)
+    assert.ok(reports >= tries)
   })
 
   test('holds up no text, and goes on after a restart', async context => {

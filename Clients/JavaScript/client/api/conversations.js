@@ -126,6 +126,11 @@ export class Conversations extends Live {
     if (threads) markThread(this.#core, id, 0, conversation.last_seq)
   }
 
+  /** @param {string} id @param {number | null} from */
+  markUnread(id, from) {
+    return this.#set(id, { unread_from: from })
+  }
+
   /** @param {string} id @param {number | boolean} [until] */
   mute(id, until = true) {
     const seconds = typeof until === 'number' ? until / 1_000 : until ? FOREVER : null

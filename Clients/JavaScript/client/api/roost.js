@@ -68,6 +68,7 @@ export class Roost extends Live {
       },
       restored: () => this.#chats.forEach(chat => chat.loadOlder().catch(() => {})),
       statusChanged: (status, retryAt, reason) => this.#statusChanged(status, retryAt, reason),
+      unreachable: () => queueMicrotask(() => this.emit('unreachable')),
       mayHaveChanged: what => queueMicrotask(() => this.emit(what)),
       arrived: async (message, conversation) => {
         if (this.#starting && !this.#isListening()) await this.#starting

@@ -8,21 +8,22 @@ const LOOK_EVERY = 1_000
  */
 export class Clock {
   #core
-  #drift = 0
+  /** @type {number | undefined} It is first read when it is needed, because React creates a client as it renders. */
+  #drift
   /** @type {any} */
   #timer
 
   /** @param {import('../core/core.js').Core} core */
   constructor(core) {
     this.#core = core
-    this.reset()
   }
 
   /** Milliseconds since 1970. */
   date = () => this.#core.environment.date() - Math.min(0, this.#jump)
 
   get #jump() {
-    const jump = this.#core.environment.drift() - this.#drift
+    const drift = this.#core.environment.drift()
+    const jump = drift - (this.#drift ??= drift)
     return Math.abs(jump) > MAX_JUMP ? jump : 0
   }
 

@@ -178,6 +178,9 @@ export interface ConversationRecord {
   members: MemberRecord[]
   read_seq?: number
   cleared_to?: number
+  unread_from?: number | null
+  /** Ours: the latest reaction of somebody else to a message of the user's, with the `seq` of that change. */
+  reaction?: { seq: number; target: number; user_id: string; emoji: string }
   unread?: number
   mentions?: number
   thread_unread?: number

@@ -51,8 +51,10 @@ export class Catalog {
    */
   markRead(id, seq, unread = 0) {
     const { state } = this.#core
-    const own_read = seeing(state, id, seq ?? state.conversations.get(id)?.last_seq ?? 0, unread)
-    if (!own_read) return
+    const { last_seq = 0, unread_from } = state.conversations.get(id) ?? {}
+    const own_read = seeing(state, id, seq ??= last_seq, unread)
+    // A mark that does not rise still ends the user's mark as unread.
+    if (!own_read) return sayRead(this.#core, id, unread_from && unread_from <= seq ? unread_from : 0)
     this.#core.learn([{ op: 'settings', conversation_id: id, settings: { own_read } }])
     sayRead(this.#core, id, own_read.seq)
   }

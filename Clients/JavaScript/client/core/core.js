@@ -36,6 +36,7 @@ import { WriteBuffer } from '../store/write-buffer.js'
  * @property {(status: import('../../client').Status, retryAt: number | null, reason?: AccountEnd) => void}
  *   statusChanged
  * @property {(what: 'team' | 'settings') => void} mayHaveChanged the application has to load it again if it shows it
+ * @property {() => void} unreachable a request has not reached a node
  * @property {(message: Message, conversation: Conversation) => Promise<void>} arrived
  * @property {(message: Message, conversation: Conversation) => void} noticed
  * @property {(load: () => Promise<import('../../client').Press | null>) => Promise<void>} pressed
@@ -93,7 +94,7 @@ export class Core {
     this.account = new Account(this.buffer, options, () => this.#makeRoom(), environment)
     this.identity = new Identity(this)
     this.nodes = new Nodes(options.nodes, environment.random)
-    this.http = new Http(this.nodes, this.identity, environment)
+    this.http = new Http(this.nodes, this.identity, environment, () => this.owner.unreachable())
     this.clock = new Clock(this)
     /** @type {State} */
     this.state = new State(this.clock.date, gone => this.handedOut.gone(gone), edit => this.handedOut.edited(edit),
@@ -392,9 +393,9 @@ export class Core {
    * So that they have their name without a connection too.
    * @param {import('./people.js').Told} told
    */
-  #keepPerson({ user_id, username, name, avatar, about, bot, guest, deleted, disabled, joined, status }) {
+  #keepPerson({ user_id, username, name, avatar, about, bot, guest, deleted, disabled, joined, removed, status }) {
     if (!this.tabs.isLeader) return
-    const person = { user_id, username, name, avatar, about, bot, guest, deleted, disabled, joined, status }
+    const person = { user_id, username, name, avatar, about, bot, guest, deleted, disabled, joined, removed, status }
     this.buffer.put('people', user_id, person)
     this.buffer.flush()
   }

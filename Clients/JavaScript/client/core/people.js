@@ -4,7 +4,7 @@
  * @typedef {{
  *   user_id: string, username?: string, name?: string | null, avatar?: string | null, about?: string | null,
  *   bot?: boolean, guest?: boolean, deleted?: boolean, disabled?: boolean, status?: Status | null, revision?: number,
- *   joined?: boolean
+ *   joined?: boolean, removed?: boolean
  * }} Told
  */
 
@@ -175,10 +175,10 @@ const isSame = (one, other) => JSON.stringify(one) === JSON.stringify(other)
 
 /** @param {Told} told @returns {User} */
 function userOf({ user_id: id, username = '', name, avatar = null, about = null, status = null, ...marks }) {
-  const { bot = false, guest = false, deleted = false, disabled = false, joined = true } = marks
+  const { bot = false, guest = false, deleted = false, disabled = false, joined = true, removed = false } = marks
   return {
     id, username, name: deleted ? 'Deleted account' : name || username, avatar, about, bot, guest, deleted, disabled,
-    joined, status: status && { ...status, until: status.until && status.until * 1_000 },
+    joined, removed, status: status && { ...status, until: status.until && status.until * 1_000 },
   }
 }
 
@@ -195,6 +195,6 @@ const OWN_DEFAULTS = {
  * @template {Partial<Told>} Stored @param {Stored | undefined} stored @param {Stored} told @returns {Stored}
  */
 export const withProfile = (stored, told) => ({
-  ...stored, about: null, bot: false, guest: false, joined: true, status: null, ...('role' in told && OWN_DEFAULTS),
-  ...told,
+  ...stored, about: null, bot: false, guest: false, joined: true, removed: false, status: null,
+  ...('role' in told && OWN_DEFAULTS), ...told,
 })

@@ -7,6 +7,11 @@ import { RoostError } from '../base/errors.js'
 /** Matches the first bytes of the photos and videos that may say where they were taken. */
 const MEDIA = /^(\xff\xd8\xff|\x89PNG|RIFF....WEBP|....(ftyp|moov|mdat|wide|free|skip))/s
 
+/** A file fails after its upload has been cut off this often while nodes were answering other requests. */
+const MAX_CUTS = 4
+/** What a client gets when a proxy ends a request that takes too long. */
+const CUT = /^(unreachable|http_50[24])$/
+
 /** Uploads the files of messages, one after the other, and tries again for as long as no node can take them. */
 export class Uploads {
   #core
@@ -80,6 +85,7 @@ export class Uploads {
     // Reused for all attempts, because each new one counts against the user's bytes per day.
     let ticket
     let body = isOriginal ? blob : null
+    let cuts = 0
     while (!signal.aborted) {
       await checkReadable(blob)
       const isReused = Boolean(ticket)
@@ -90,6 +96,8 @@ export class Uploads {
         await http.upload(ticket.upload, { body, signal, onProgress })
         return ticket.file_id
       } catch (/** @type {any} */ error) {
+        if (body && isReused && CUT.test(error.code) && await http.get('/auth').then(() => true, () => false)) cuts++
+        if (cuts === MAX_CUTS) throw new RoostError('upload_cut', 'a proxy or the network keeps cutting the upload off')
         if (error.retryable) await environment.pause(backoff.next(error.retryAfter))
         else if (isReused && error.status < 500) ticket = null // it has expired meanwhile
         else throw error

@@ -56,7 +56,8 @@ export class Http {
    * @param {import('./nodes.js').Nodes} nodes @param {Tokens} account
    * @param {import('../base/environment.js').Environment} environment
    */
-  constructor(nodes, account, environment) {
+  constructor(nodes, account, environment, onUnreachable = () => {}) {
+    this.onUnreachable = onUnreachable
     this.nodes = nodes
     this.account = account
     this.environment = environment
@@ -113,6 +114,8 @@ export class Http {
         for (let mayRenew = true; error?.status === 401 && given === undefined && token; mayRenew = false) {
           if (error.reason) await account.ended(token, error.reason)
           if (error.reason && userId !== account.userId) throw error
+          // A fresh token is refused if a proxy puts its own password in its place.
+          if (!mayRenew) this.onUnreachable()
           if (!mayRenew || userId !== account.userId) break
           token = await account.token({ refused: token })
           era = account.era
@@ -174,12 +177,11 @@ export class Http {
       value = JSON.parse(reply.text)
     } catch (error) {
       // A proxy's refusal need not be JSON.
-      if (!reply || reply.response.ok) {
-        const detail = `${node} can not be reached: ${causeOf(error)}`
-        throw Object.assign(new RoostError('unreachable', detail, { retryable: true }), { cause: error })
-      }
+      if (!reply || reply.response.ok) throw Object.assign(this.#unreachable(node, causeOf(error)), { cause: error })
     }
     const { response, response: { status } } = reply
+    // A proxy that wants a sign-in of its own says nothing about the user's token.
+    if (status === 401 && !value?.code) throw this.#unreachable(node, 'a proxy asks for a sign-in of its own')
     if (status < 500) this.nodes.prefer(reply.node)
     if (response.ok) return value
     const { code = `http_${status}`, detail = response.statusText } = value ?? {}
@@ -189,5 +191,11 @@ export class Http {
     const retryable = (status >= 500 && status !== DISK_FULL) || code === PAUSED
     const reason = status === 401 ? accountEndIn(value ?? {}) : undefined
     throw new RoostError(code, detail, { status, retryable, retryAfter, reason })
+  }
+
+  /** @param {string} node @param {string} cause */
+  #unreachable(node, cause) {
+    this.onUnreachable()
+    return new RoostError('unreachable', `${node} can not be reached: ${cause}`, { retryable: true })
   }
 }

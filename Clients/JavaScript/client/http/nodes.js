@@ -73,7 +73,9 @@ export const redirectsOf = node => (hasTLS(node) ? { redirect: 'error' } : {})
  */
 export class Nodes {
   /** @type {string[]} */
-  #urls = []
+  #ordered = []
+  /** @type {string[] | null} The application's URLs get their order at first use, which is not during React's render. */
+  #given
   #current = 0
   #preferred = 0
   /** The application has named only URLs with TLS, so no other is used. */
@@ -85,7 +87,14 @@ export class Nodes {
     /** The one that the application named first: for links that people pass on. */
     this.home = urls.map(addressOf)[0]
     this.#needsTLS = urls.map(addressOf).every(hasTLS)
-    this.learn(urls)
+    this.#given = urls
+  }
+
+  get #urls() {
+    const given = this.#given
+    this.#given = null
+    if (given) this.learn(given)
+    return this.#ordered
   }
 
   get current() {
@@ -121,7 +130,7 @@ export class Nodes {
   tryLast(url) {
     const last = addressOf(url)
     if (last === this.current || !this.#urls.includes(last)) return
-    this.#urls = [...this.all.filter(each => each !== last), last]
+    this.#ordered = [...this.all.filter(each => each !== last), last]
     this.#preferred = this.#current = 0
   }
 

@@ -16,6 +16,8 @@ const FORMER_FIELDS =
 const SPARSE_FIELDS = ['priority_unread', 'scheduled']
 /** Nodes leave these out of a copy with rules unless they are true. */
 const SPARSE_RULES = ['closed', 'group_chat']
+/** Nodes leave these out of a copy with the user's settings unless they are set. */
+const SPARSE_SETTINGS = ['unread_from']
 /** A lean row's ticks fall back when a member is enabled. A full copy has the members' marks in their place. */
 const ROW_TICKS = ['read_by_all', 'delivered_to_all']
 /** The settings that end by themselves at the time that they hold. */
@@ -51,7 +53,7 @@ function overlaid(older, later) {
  * @param {ConversationRecord | undefined} copy
  */
 function fieldsResetBy(copy) {
-  const rules = copy?.visibility ? SPARSE_RULES : []
+  const rules = [...copy?.visibility ? SPARSE_RULES : [], ...copy?.pinned === undefined ? [] : SPARSE_SETTINGS]
   const hasCounts = copy?.unread !== undefined
   return hasCounts ? [...rules, ...SPARSE_FIELDS, ...copy.members ? ROW_TICKS : []] : rules
 }
@@ -193,8 +195,8 @@ export function expired(conversation, now) {
  */
 export function withoutSeqs(known) {
   const conversation = without(known, [
-    'last_message', 'active_at', 'own_read', 'total_unread', 'expiring', 'deleted', 'presumed_read', ...SPARSE_FIELDS,
-    ...ROW_TICKS,
+    'last_message', 'active_at', 'own_read', 'total_unread', 'expiring', 'deleted', 'presumed_read', 'reaction',
+    ...SPARSE_FIELDS, ...SPARSE_SETTINGS, ...ROW_TICKS,
   ])
   const members = (conversation.members ?? []).map(each => ({ ...each, delivered_seq: 0, read_seq: 0, missed: [] }))
   const seqs = { revision: 0, members_revision: 0, last_seq: 0, read_seq: 0, cleared_to: 0 }

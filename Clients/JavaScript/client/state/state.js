@@ -3,6 +3,7 @@ import { erased, isInMain, newer } from './copies.js'
 import { replacedBy } from './events.js'
 import { uncounted, watching } from './expiring.js'
 import { Growing } from './growing.js'
+import { withLastReaction } from './last-reaction.js'
 import { mayEndSlowMode } from '../session/outbox.js'
 import { asMessage, hasOverridden, withOwnChange } from './own-changes.js'
 import { PendingOperations } from './pending.js'
@@ -190,6 +191,7 @@ export class State {
     const isWithheld = changes.length === 0 && hasJustGone && conversations.isCutOff(this, id)
     if (isWithheld) changes.push({ kind: 'delete', conversation_id: id, target: seq })
     this.#take(id, [copy])
+    this.#update(id, known => withLastReaction(known, copy, changes, this.me))
     for (const change of changes) this.#announce(change)
     return id
   }

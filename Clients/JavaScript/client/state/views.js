@@ -246,8 +246,13 @@ export class Views {
     const blocked = peer !== null && this.state.blocked.has(peer.id)
     const choices = [...this.state.choices].filter(choice => choice.id === id)
     const level = record.group_chat ? 'all' : this.state.user?.notify ?? 'all'
-    return this.#conversations.get(record, [peer, last, blocked, level, title, ...choices, '', ...typing], () => {
-      const { muted_until, archived = false, pinned = false, notify = null } = Object.assign({}, record, ...choices)
+    const { reaction } = record
+    const isLatestNews = reaction && last?.seq && reaction.seq > last.seq && reaction.target > (record.cleared_to ?? 0)
+    const reactor = isLatestNews && this.people.get(reaction.user_id)
+    const inputs = [peer, last, blocked, level, title, reactor, ...choices, '', ...typing]
+    return this.#conversations.get(record, inputs, () => {
+      const settings = Object.assign({}, record, ...choices)
+      const { muted_until, archived = false, pinned = false, notify = null, unread_from = null } = settings
       const counts = reading(record)
       const member = record.members.find(({ user_id }) => user_id === this.state.me)
       const role = record.left ? null : member?.role ?? 'member'
@@ -261,12 +266,14 @@ export class Views {
         avatar: record.avatar ?? peer?.avatar ?? null,
         peer,
         lastMessage: last,
+        lastReaction: reactor ? { user: reactor, emoji: reaction.emoji, seq: reaction.target } : null,
         activeAt: activeAt || Date.parse(record.created_at),
         ...counts,
         badge: badgeOf(record, notify ?? level, counts),
         notify,
         scheduled: scheduledOf(record),
         clearedTo: record.cleared_to ?? 0,
+        unreadFrom: record.left ? null : unread_from,
         typing,
         muted: mutedUntil !== null && mutedUntil > this.now(),
         mutedUntil,

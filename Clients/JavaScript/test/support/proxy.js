@@ -15,6 +15,8 @@ export class Proxy {
   versions = null
   /** Whether it forwards a WebSocket's handshake without the upgrade, as nginx does unless it is told otherwise. */
   dropsUpgrade = false
+  /** It may answer a request by itself, with `[status, headers, body]`. A WebSocket's handshake is refused then. */
+  answers = _request => undefined
   #sockets = new Set()
   #server = createServer((request, response) => this.#pass(request, response))
     .on('upgrade', (request, socket) => this.#upgrade(request, socket))
@@ -47,6 +49,8 @@ export class Proxy {
   #pass(request, response) {
     const { method, headers } = request
     if (this.hangs(request.url)) return
+    const [status, own, body] = this.answers(request) ?? []
+    if (status) return request.resume().on('end', () => response.writeHead(status, own).end(body))
     if (this.fails(request.url)) return response.writeHead(502).end()
     const options = { host: '127.0.0.1', port: this.port, path: this.#stripped(request), method, headers, agent: false }
     const [real, shown] = this.versions ?? []
@@ -61,6 +65,7 @@ export class Proxy {
   }
 
   #upgrade(request, socket) {
+    if (this.answers(request)) return socket.destroy()
     const node = connect(this.port, '127.0.0.1')
     if (this.dropsUpgrade) {
       delete request.headers.upgrade
