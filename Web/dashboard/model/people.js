@@ -5,7 +5,7 @@ import { nameOf } from './groups.js'
  * @typedef {{
  *   user_id: string, username: string, name: string | null, role: string, disabled: boolean, deleted: boolean,
  *   about?: string | null, bot?: boolean, guest?: boolean, totp?: boolean, linked_to?: string | null,
- *   revoked?: boolean, removed?: boolean, public?: boolean,
+ *   revoked?: boolean, removed?: boolean, public?: boolean, joined?: boolean,
  *   created_at: string
  * }} Account
  */
