@@ -9,9 +9,9 @@ import { noteAfterReload, showKeptNote } from './base/ui/notes.js'
 import { followUpdates } from './base/updates.js'
 import { Roost } from './client.js'
 import { claimStorage, forgetAccount, SIGN_ON } from './conversation/forget-account.js'
-import { blockedText, followBlockedSockets } from './shell/blocked-sockets.js'
 import { loadFirstScreen } from './shell/first-screen.js'
 import { claimNotifications, close as closeNotifications } from './shell/notifications/notifications.js'
+import { describe, followObstacle } from './shell/obstacles.js'
 import { keepInstallPrompt } from './shell/phone/installable.js'
 import { recover, reloadOnceServed } from './shell/recover.js'
 import { endReason, expectSession, hasSignedOut, noteEnd } from './shell/sign-in/thrown-out.js'
@@ -40,7 +40,7 @@ async function begin() {
   }
   // After a sign-in, what is left of a former user goes at once, even if no connection follows.
   await claimBrowser()
-  const stopExplaining = explainBlockedSockets()
+  const stopExplaining = explainObstacle()
   try {
     await roost.connect().finally(stopExplaining)
   } catch (error) {
@@ -96,16 +96,18 @@ function explainWaiting() {
 }
 
 /** Until the first connection, the advice to check one's own connection gives way if a proxy is to blame. */
-function explainBlockedSockets() {
+function explainObstacle() {
   const advice = stuck.textContent
-  const show = isBlocked => {
-    write(stuck, isBlocked ? blockedText() : advice)
-    stuck.classList.toggle('certain', isBlocked)
+  const onclick = () => location.reload()
+  const signOn = element('button', { type: 'button', className: 'link', onclick }, t('Sign in'))
+  const show = obstacle => {
+    stuck.replaceChildren(obstacle ? describe(obstacle) : advice, ...obstacle === 'gateway' ? [' ', signOn] : [])
+    stuck.classList.toggle('certain', Boolean(obstacle))
   }
-  const stop = followBlockedSockets(show)
+  const stop = followObstacle(show)
   return () => {
     stop()
-    show(false)
+    show(null)
   }
 }
 

@@ -134,7 +134,9 @@ async function newest(request) {
   if (isPage) hasFailed = false
   // The manifest and its icons have no version. The page drops their copies when it updates itself.
   const page = isPage ? copy?.clone() : /\.(webmanifest|svg|png)$/.test(key) && await cache.match(registration.scope)
-  if (copy && (hasFailed || (page && VERSION.test(await page.text())))) return copy
+  // `shell/obstacles.js` has met a gateway, whose login page the copy would keep out of reach.
+  const hasGateway = isPage && await cache.match('gateway')
+  if (copy && !hasGateway && (hasFailed || (page && VERSION.test(await page.text())))) return copy
   const fallBack = () => {
     hasFailed = true
     return copy ?? fromAnotherNode(request, cache)
@@ -148,9 +150,12 @@ async function newest(request) {
     await response.clone().arrayBuffer()
     // An abort would also destroy a response that has arrived.
     clearTimeout(timer)
-    if (await isExpected(request.url, response)) await keep(cache, key, response.clone())
-    // A proxy's page may ask the user to sign on, so it is shown. In place of a file it is of no use.
-    else if (response.ok && !isPage && kindOf(request.url)) return await fallBack() ?? response
+    if (!await isExpected(request.url, response)) {
+      // A proxy's page may ask the user to sign on, so it is shown. In place of a file it is of no use.
+      return response.ok && !isPage && kindOf(request.url) ? await fallBack() ?? response : response
+    }
+    if (hasGateway) await cache.delete('gateway')
+    await keep(cache, key, response.clone())
     return response
   } catch (error) {
     return await fallBack() ?? Promise.reject(error)

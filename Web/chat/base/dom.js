@@ -67,7 +67,7 @@ export function floatIn(frame) { frameInUse = frame }
 
 /** Where to put what floats: a modal dialog makes everything outside of it inert. */
 export const layer = (frame = frameInUse ?? document.body) =>
-  [...frame.querySelectorAll('dialog[open]')].at(-1) ?? frame
+  [...frame.querySelectorAll('dialog:modal')].at(-1) ?? frame
 
 /** Opens the system's file picker. The input must be in the page, or iOS may discard it along with the choice. */
 export function chooseFiles(properties, take) {

@@ -15,6 +15,8 @@ const sentences = () => ({
   unknown_invite: t('This link is wrong, has expired or is used up. Ask for a new one.'),
   unknown_user: t('There is nobody by that name.'),
   too_large: t('That is too long for one message. Shorten it, or send it as a file.'),
+  upload_cut: t('The upload keeps being cut off, perhaps by a proxy. Send a smaller file, or tell whoever runs this server.'),
+  http_413: t('A proxy in front of the server refuses anything this large. Send a smaller file, or tell whoever runs this server.'),
   storage: t('This browser cannot save anything right now, perhaps for lack of space. Roost keeps trying.'),
   storage_denied: t('This browser lets Roost save nothing: a reload signs you out and loses unsent messages.'),
   full: t('Too much is waiting to be sent. Try again when you are connected.'),
@@ -73,6 +75,9 @@ const refusals = ({ code, status, message, retryAfter }) => ({
   add: { 403: t('Somebody you chose is banned from this group, or does not want to be added.') },
 })
 
+const refusedByProxy = status =>
+  t('A proxy in front of the server has refused that (status {status}). Tell whoever runs this server.', { status })
+
 const wrongPassword = code => code === 'forbidden' ? t('That password is not right.') : undefined
 
 /** The refusal of an invite that comes with a sign-up or a sign-on has no status, so the code decides. */
@@ -111,6 +116,9 @@ function lastResort({ name, code, status, message, retryable }) {
 /** What went wrong, for people. */
 export function explain(error, doing) {
   if (error.code === 'not_allowed' && /group is closed/.test(error.message)) return t('This group is closed.')
+  // Every refusal of a node has a code of its own, so one that is named after its status comes from a proxy.
+  const [, status] = /^http_(4\d\d)$/.exec(error.code) ?? []
+  if (status) return sentences()[error.code] ?? refusedByProxy(status)
   return refusals(error)[doing]?.[error.status ?? error.code] ?? sentences()[error.code]
     ?? (error.code ? refusals(error)[doing]?.other : null) ?? lastResort(error)
 }

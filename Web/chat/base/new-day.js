@@ -1,12 +1,14 @@
 import { roost } from './roost.js'
+import { zone } from './text/time.js'
 
 /** A timer for midnight would be late after the device has slept, or has moved to another time zone. */
 const CHECK_MS = 30_000
 
-export const today = () => new Date(roost.now()).toDateString()
+/** The date and the time zone. What shows a time has to be drawn again when this changes. */
+export const today = () => `${new Date(roost.now()).toDateString()} ${zone()}`
 
 /**
- * Calls the listener when the date has changed. Returns what ends that.
+ * Calls the listener when the date or the time zone has changed. Returns what ends that.
  * @param {() => void} listener
  */
 export function onNewDay(listener) {

@@ -67,6 +67,7 @@ export async function preload(...more) {
 /** Dialogs are loaded when they are wanted. They open each other through this too, which can try again. */
 export async function show(name, ...what) {
   const dialog = await load(name).catch(async () => {
+    dispatchEvent(new Event('roost-load-failed'))
     // While the page reloads, the caller must not go on: a step back in the history would cancel the reload.
     if (await updateNow()) await new Promise(() => {})
     note(explain({ code: 'unreachable' }))

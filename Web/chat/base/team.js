@@ -22,13 +22,16 @@ export function learnTeam(told) {
 }
 
 /**
- * Calls the listener now, and whenever the team changes.
+ * Calls the listener now, and whenever the team changes. Returns what ends that.
  * @param {(team: Team | null) => void} listener
  */
 export function followTeam(listener) {
   listeners.add(listener)
   listener(current)
+  return () => void listeners.delete(listener)
 }
+
+export const usualDensity = () => current ? 'compact' : 'comfortable'
 
 export const isAdmin = () => current !== null && roost.me?.role === 'admin'
 

@@ -14,12 +14,11 @@ import { conversationMenu } from './conversation-menu.js'
 import { dropDraft, loadDrafts } from './drafts.js'
 import { inviteIn } from './groups/invitation.js'
 import { keepPlaces, placesBeforeUpdate } from './list/places.js'
-import { firstUnread, hasEarlierUnread } from './list/read-mark.js'
+import { firstUnread, hasEarlierUnread, looksReadTo } from './list/read-mark.js'
 import { openChat } from './open-chat.js'
 import { presenceOf, writeName } from './people/people.js'
 import { manages, mayAddTo } from './rights.js'
 import { chatMenu, viewExtensions } from './slots.js'
-import { markUnread } from './unread-marks.js'
 import { UnstartedChat, userIn } from './unstarted-chat.js'
 
 const PAGE = 50
@@ -41,6 +40,8 @@ export class ChatView extends Follower {
   /** The conversation that is to be seen, and when it is. */
   #wanted
   #opening
+  /** Resolves once the messages with which the chat opens are shown. */
+  #loading = Promise.resolve()
   #isJumping = false
   /** The last chat that was read without joining, and has been joined since. */
   #joined
@@ -175,7 +176,7 @@ export class ChatView extends Follower {
     this.#composer.show(chat, mayFocus && !this.#route.thread)
     if (chat && !isUnstarted) this.#stops = this.#extensions.flatMap(each => each.open?.(chat) ?? [])
     if (chat?.isBrowsed) this.#stops.push(roost.conversations().on('change', () => this.#enterIfJoined(chat)))
-    if (chat) markUnread(chat.id, false)
+    if (chat) this.#loading.then(() => chat === this.#chat && endUnreadMark(chat.conversation))
     if (isUnstarted) this.#draw()
     else this.#leave = chat?.subscribe(() => this.#draw())
   }
@@ -194,11 +195,12 @@ export class ChatView extends Follower {
   async #load(id) {
     const chat = await openChat(id, this.#route)
     if (this.#isJumping) return chat
+    if (chat.conversation.unreadFrom) this.#places.delete(id)
     const place = this.#places.get(id)
-    const loading = (place ? chat.jumpTo(place.seq) : loadToUnread(chat)).then(() => {
+    this.#loading = (place ? chat.jumpTo(place.seq) : loadToUnread(chat)).then(() => {
       if (chat === this.#chat && (place || firstUnread(chat))) this.#list.show(chat, false, place)
     }, () => {})
-    await Promise.race([loading, new Promise(resolve => setTimeout(resolve, PATIENCE_MS))])
+    await Promise.race([this.#loading, new Promise(resolve => setTimeout(resolve, PATIENCE_MS))])
     return chat
   }
 
@@ -242,7 +244,12 @@ export class ChatView extends Follower {
 /** A page of messages, and the first unread one however far back that is. */
 async function loadToUnread(chat) {
   if (chat.hasOlder && chat.timeline.length < PAGE) await chat.loadOlder(PAGE)
-  if (hasEarlierUnread(chat)) await chat.jumpTo(chat.conversation.readSeq)
+  if (hasEarlierUnread(chat)) await chat.jumpTo(looksReadTo(chat))
+}
+
+/** Without a connection the mark stays, until the chat is opened again. */
+function endUnreadMark({ id, unreadFrom }) {
+  if (unreadFrom) roost.conversations().markUnread(id, null).catch(() => {})
 }
 
 function subtitleOf({ conversation: { type, typing, peer, role, memberCount, description }, isBrowsed }) {

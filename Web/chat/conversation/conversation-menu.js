@@ -6,22 +6,23 @@ import { routeOf, threadOf } from '../base/route.js'
 import { ask } from '../base/ui/ask.js'
 import { openMenu } from '../base/ui/menu.js'
 import { conversationWith, hasLevel } from './rights.js'
-import { dismissMentions, markUnread, markedUnread, passedMentions } from './unread-marks.js'
+import { dismissMentions, hasUnread, markRead, markUnread } from './unread-marks.js'
 import { unsentWarning } from './unsent-warning.js'
 
 const HOUR = 3_600_000
 
 /** What one sets for oneself in a conversation, from the list as from the open chat. */
 export function conversationMenu(conversation, place, more = []) {
-  const { id, muted, pinned, archived, unread, threadUnread, lastMessage } = conversation
+  const { id, muted, pinned, archived, role, lastMessage } = conversation
   const list = roost.conversations()
   const hasList = !routeOf().isFixed
-  const isUnread = unread + threadUnread + passedMentions(id).length > 0 || markedUnread().includes(id)
+  const isUnread = hasUnread(conversation)
   openMenu(conversation.title, [
     ...more,
     lastMessage?.thread && ['thread', t('Show the last reply'), () => routeOf().go(threadOf(lastMessage))],
-    isUnread && ['sent', t('Mark as read'), () => markRead(list, id)],
-    !isUnread && hasList && ['unread', t('Mark as unread'), () => leaveUnread(id)],
+    isUnread && ['sent', t('Mark as read'), () => markRead(conversation)],
+    !isUnread && hasList && role && lastMessage?.seq &&
+      ['unread', t('Mark as unread'), () => markUnread(id, lastMessage.seq)],
     hasList && ['pin', pinned ? t('Unpin') : t('Pin to the top'), () => attempt(list.pin(id, !pinned))],
     !muted && hasLevel(conversation) &&
       ['bell', t('Notifications'), () => show('conversation/dialogs/notification-level.js', conversation)],
@@ -32,18 +33,6 @@ export function conversationMenu(conversation, place, more = []) {
     conversation.peer && !conversation.blocked && ['block', t('Block'), () => block(conversation.peer)],
     conversation.blocked && ['person', t('Unblock'), () => attempt(roost.unblock(conversation.peer.id))],
   ], place)
-}
-
-function markRead(list, id) {
-  dismissMentions(id)
-  list.markRead(id, { threads: true })
-  markUnread(id, false)
-}
-
-/** Opening a chat takes the mark away, so it must not stay open. */
-function leaveUnread(id) {
-  if (routeOf().open === id) routeOf().go(null)
-  markUnread(id, true)
 }
 
 async function clear(list, id) {

@@ -23,6 +23,12 @@ export const hasNews = chat => chat.muted ? hasMention(chat) : (chat.badge ?? ch
  */
 export const hasFailure = chat => (chat.scheduled?.failed ?? 0) > 0
 
+/**
+ * Whether a chat is with a few people, as opposed to a group with a name.
+ * @param {Conversation} chat
+ */
+export const isPersonal = chat => !isGroup(chat) || chat.groupChat
+
 /** @param {Conversation} chat */
 export const isMentionsOnly = chat => isGroup(chat) && (chat.notify ?? usualLevel(chat)) === 'mentions'
 

@@ -1,25 +1,52 @@
 import { listen } from '../base/dom.js'
+import { attempt } from '../base/errors.js'
+import { roost } from '../base/roost.js'
+import { routeOf } from '../base/route.js'
 import { keep, onDevice, own } from '../base/storage.js'
 
-// A read mark on the server only rises, so this browser keeps the chats that the user has marked as unread, and the
-// mentions that the mark has passed unseen.
+// A read mark on the server only rises, so this browser keeps the mentions that the mark has passed unseen.
 
-const KEY = own('roost.unread')
-/** The oldest mark goes first. */
-const MAX_MARKS = 200
+/** Roost 1 has stored here which chats the user had marked as unread. */
+const FORMER_MARKS = own('roost.unread')
 const MENTIONS = own('roost.mentions')
 const MAX_MENTIONS = 1000
 
 const changes = new EventTarget()
+/** @type {Set<string>} The mentions that have been on screen since the page was loaded. The read mark may lag. */
+const seen = new Set()
 
-/** The ids of the conversations. */
-export const markedUnread = () => stored(KEY)
+/**
+ * Makes a chat look unread from a message on. Opening a chat ends that, so it must not stay open.
+ * @param {string} conversationId @param {number} seq
+ */
+export function markUnread(conversationId, seq) {
+  if (routeOf().open === conversationId) routeOf().go(null)
+  return attempt(roost.conversations().markUnread(conversationId, seq))
+}
 
-/** @param {string} conversationId @param {boolean} isUnread */
-export function markUnread(conversationId, isUnread) {
-  const marked = markedUnread()
-  if (marked.includes(conversationId) === isUnread) return
-  store(KEY, isUnread ? [...marked, conversationId].slice(-MAX_MARKS) : marked.filter(id => id !== conversationId))
+/** Hands the marks of Roost 1 to a node, once the list has their chats. */
+export function migrateUnreadMarks() {
+  const list = roost.conversations()
+  if (!onDevice.getItem(FORMER_MARKS) || roost.status !== 'online' || !list.loaded || list.hasMore) return
+  const ids = stored(FORMER_MARKS)
+  onDevice.removeItem(FORMER_MARKS)
+  for (const id of ids) {
+    const seq = list.get(id)?.lastMessage?.seq
+    if (seq) list.markUnread(id, seq).catch(() => {})
+  }
+}
+
+/** @param {import('/client.js').Conversation} chat */
+export const hasUnread = ({ id, unread, threadUnread, unreadFrom }) =>
+  unread + threadUnread + passedMentions(id).length > 0 || unreadFrom !== null
+
+/**
+ * Marks a chat as read, with its threads and the mentions that the user has skipped.
+ * @param {import('/client.js').Conversation} chat
+ */
+export function markRead({ id, threadUnread }) {
+  dismissMentions(id)
+  roost.conversations().markRead(id, { threads: threadUnread > 0 })
 }
 
 /**
@@ -39,6 +66,16 @@ export function keepMentions(id, seqs) {
   store(MENTIONS, [...others, ...seqs.map(seq => `${id}@${seq}`)].slice(-MAX_MENTIONS))
 }
 
+/** @param {string} conversationId @param {number} seq */
+export const wasSeen = (conversationId, seq) => seen.has(`${conversationId}@${seq}`)
+
+/** @param {string} conversationId @param {number} seq of a mention that is on screen */
+export function noteSeen(conversationId, seq) {
+  if (seen.size >= MAX_MENTIONS) seen.clear()
+  seen.add(`${conversationId}@${seq}`)
+  queueMicrotask(() => changes.dispatchEvent(new Event('change')))
+}
+
 /**
  * The user does not want to be led to the mentions of a chat and its threads.
  * @param {string} conversationId
@@ -52,7 +89,7 @@ export function dismissMentions(conversationId) {
 export const followDismissal = (conversationId, listener) => listen(changes, conversationId, listener)
 
 export function forgetUnreadMarks() {
-  for (const key of [KEY, MENTIONS]) store(key, [])
+  for (const key of [FORMER_MARKS, MENTIONS]) store(key, [])
 }
 
 /**
@@ -61,7 +98,7 @@ export function forgetUnreadMarks() {
  */
 export const followUnreadMarks = listener => [
   listen(changes, 'change', listener),
-  listen(window, 'storage', (/** @type {StorageEvent} */ { key }) => (key === KEY || key === MENTIONS) && listener()),
+  listen(window, 'storage', (/** @type {StorageEvent} */ { key }) => key === MENTIONS && listener()),
 ]
 
 /** @param {string} key */

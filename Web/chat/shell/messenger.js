@@ -13,6 +13,7 @@ import { preload, show, withModule } from '../base/on-demand.js'
 import { roost } from '../base/roost.js'
 import { onDevice } from '../base/storage.js'
 import { CHOSEN_DENSITY } from '../base/styles.js'
+import { followTeam, usualDensity } from '../base/team.js'
 import { openMenusOnHold } from '../base/ui/menu.js'
 import { dropDraft } from '../conversation/drafts.js'
 import { claimStorage, PICTURES_OWNER } from '../conversation/forget-account.js'
@@ -34,9 +35,10 @@ export function showMessenger(frame, route, signal) {
   listenForKeys(frame)
   openMenusOnHold(frame)
   keepStore(frame)
-  const applyDensity = () => frame.toggleAttribute('compact', onDevice.getItem(CHOSEN_DENSITY) === 'compact')
+  const applyDensity = () =>
+    frame.toggleAttribute('compact', (onDevice.getItem(CHOSEN_DENSITY) ?? usualDensity()) === 'compact')
   listen(window, 'storage', applyDensity, { signal })
-  applyDensity()
+  signal.addEventListener('abort', followTeam(applyDensity))
   frame.append(copy('messenger'))
   for (const place of frame.querySelectorAll('.welcome')) place.append(copy('welcome'))
 

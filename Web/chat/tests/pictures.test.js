@@ -17,7 +17,7 @@ const OF_THE_DEVICE = [
   'roost.theme', 'roost.density', 'roost.language', 'roost.team', 'roost.visited', 'roost.signed-in', 'roost.note',
   'roost.left-version', 'roost.notifications.off', 'roost.notifications.offered', 'roost.install.answered',
   'roost.sound', 'roost.sound.off', 'roost.voice.speed', 'roost.emoji.tone', 'roost.login', 'roost.call',
-  'roost.persist.asked',
+  'roost.persist.asked', 'roost.folded',
 ]
 const folder = new URL('..', import.meta.url)
 /** Every name under which the chat's code stores something. */

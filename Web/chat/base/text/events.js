@@ -11,11 +11,17 @@ import { handleOf, lifetime, nameOf, names, slowMode } from './summary.js'
 export function namesakesIn(event, members) {
   const moved = event.kind === 'members'
     ? [...event.added, ...event.removed, ...event.roles.map(({ user }) => user)] : []
-  const named = [event.sender ?? [], moved].flat().filter(({ username, deleted }) => username && !deleted)
+  const named = [event.sender ?? [], moved, alsoJoinedIn(event)].flat().filter(({ username, deleted }) => username && !deleted)
   const lists = [idsByName(named), idsByName(members)]
   return named.filter(({ id, name }) => lists.some(ids => ids.get(name)?.some(other => other !== id)))
     .map(({ id }) => id)
 }
+
+/**
+ * The list folds the lines of people who have joined one after the other into one event.
+ * @param {any} event @returns {User[]}
+ */
+const alsoJoinedIn = event => event.alsoJoined ?? []
 
 /** @type {WeakMap<readonly User[], Map<string, string[]>>} All lines of a chat share the index of its members. */
 const indexes = new WeakMap()
@@ -42,6 +48,8 @@ export function sentencesOf(event, me, namesakes = []) {
   if (event.kind === 'pin') {
     return [event.pinned ? t('{name} pinned a message', { name }) : t('{name} unpinned a message', { name })]
   }
+  const joiners = new Map([event.sender, ...alsoJoinedIn(event)].map(person => [person?.id, person]))
+  if (joiners.size > 1) return [t('{names} joined', { names: names([...joiners.values()], 3, call) })]
   const sentences = event.kind === 'members' ? ofMembers(event, name, call, me) : ofSettings(event.changed, name)
   const said = sentences.flatMap(sentence => sentence || [])
   return said.length ? said : [t('{name} changed the group', { name })]

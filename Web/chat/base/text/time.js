@@ -9,13 +9,17 @@ const weekdayFormat = inWords({ weekday: 'long' })
 const dateFormat = inWords({ day: 'numeric', month: 'long' })
 const yearFormat = inWords({ day: 'numeric', month: 'long', year: 'numeric' })
 const momentFormat = inWords({ day: 'numeric', month: 'short', hour: 'numeric', minute: '2-digit' })
+const fullFormat = inWords({ day: 'numeric', month: 'short', year: 'numeric', hour: 'numeric', minute: '2-digit' })
 const exactFormat = inWords({ dateStyle: 'full', timeStyle: 'medium' })
 
-/** The language is known only after this has been loaded. */
+/** The language is known only after this has been loaded. A format keeps its time zone, so a new zone needs a new one. */
 function inWords(options, choose = () => locale) {
   const formats = {}
-  return { format: time => (formats[locale] ??= new Intl.DateTimeFormat(choose(), options)).format(time) }
+  return { format: time => (formats[locale + zone()] ??= new Intl.DateTimeFormat(choose(), options)).format(time) }
 }
+
+/** Stands for the device's time zone. Its offsets in winter and in summer are much cheaper to get than its name. */
+export const zone = () => [0, 6].map(month => new Date(2026, month).getTimezoneOffset()).join()
 
 /** English also stands in for other languages, whose readers keep their own way of writing times. */
 function inNumbers(options) {
@@ -31,10 +35,13 @@ export const clock = time => clockFormat.format(time)
 
 export const toTheSecond = time => secondsFormat.format(time)
 
-export const dateAndTime = time => momentFormat.format(time)
+export const dateAndTime = time => fullFormat.format(time)
 
-/** A time, with its date unless that is today. */
-export const when = (time, now) => sameDay(time, now) ? clock(time) : momentFormat.format(time)
+/** A time, with its date unless that is today, and with its year unless that is this year. */
+export const when = (time, now) =>
+  sameDay(time, now) ? clock(time) : (sameYear(time, now) ? momentFormat : fullFormat).format(time)
+
+const sameYear = (one, other) => new Date(one).getFullYear() === new Date(other).getFullYear()
 
 /** The length of a recording: "1:07". */
 export const minutes = seconds => [seconds / 60, seconds % 60]
@@ -50,8 +57,7 @@ export function day(time, now) {
   if (days === 0) return t('Today')
   if (days === 1) return t('Yesterday')
   if (days > 1 && days < 7) return weekdayFormat.format(time)
-  const thisYear = new Date(time).getFullYear() === new Date(now).getFullYear()
-  return (thisYear ? dateFormat : yearFormat).format(time)
+  return (sameYear(time, now) ? dateFormat : yearFormat).format(time)
 }
 
 /** For lists, where there is little room: the time, the weekday or the date. */

@@ -1,4 +1,4 @@
-import { element, icon } from '../dom.js'
+import { element, icon, layer, listen } from '../dom.js'
 import { locale, t } from '../language.js'
 import { needStyles } from '../on-demand.js'
 import { routeOf } from '../route.js'
@@ -11,15 +11,52 @@ const PAUSE_MS = 200
 
 /** A page on top of the page. Escape, Back, the cross and a click beside it close it, or ask if text is unsaved. */
 export function openDialog(title, ...content) {
+  const dialog = dialogWith(title, content)
+  dialog.closedBy = 'any'
+  if (!('closedBy' in HTMLDialogElement.prototype)) closeOnClickBeside(dialog)
+  routeOf().showOnTop(dialog)
+  dialog.focus()
+  return dialog
+}
+
+/**
+ * Opens a page beside the chat, which stays in use, or as a dialog where there is no room. There is one such panel at a
+ * time. It closes when the user leaves the chat that it is about.
+ * @param {string | null} conversationId null if it is about no chat
+ */
+export function openPanel(conversationId, title, ...content) {
+  const route = routeOf()
+  const app = layer().querySelector(':scope > #app')
+  if (!app || !getComputedStyle(app).getPropertyValue('--has-room')) return openDialog(title, ...content)
+  const former = app.querySelector(':scope > dialog[open]')
+  if (former) requestClose(former)
+  const panel = app.appendChild(dialogWith(title, content))
+  const stops = [
+    listen(route, 'change', () => {
+      if (!routeOf(panel)) panel.close()
+      else if (conversationId && route.open !== conversationId) requestClose(panel)
+    }),
+    listen(app, 'keydown', event => {
+      if (event.key !== 'Escape' || event.defaultPrevented || app.parentNode.querySelector('[popover]')) return
+      event.preventDefault()
+      requestClose(panel)
+    }),
+  ]
+  panel.addEventListener('close', () => {
+    panel.remove()
+    for (const stop of stops) stop()
+  })
+  panel.show()
+  panel.focus()
+  return panel
+}
+
+function dialogWith(title, content) {
   const heading = element('h2', { dir: 'auto' }, title)
   const close = () => requestClose(dialog)
   const cross = element('button', { type: 'button', className: 'icon', onclick: close }, icon('close', t('Close')))
-  const dialog = element('dialog', { ariaLabel: title, closedBy: 'any', tabIndex: -1 },
-    element('header', {}, heading, cross), ...content)
-  if (!('closedBy' in HTMLDialogElement.prototype)) closeOnClickBeside(dialog)
+  const dialog = element('dialog', { ariaLabel: title, tabIndex: -1 }, element('header', {}, heading, cross), ...content)
   guardUnsaved(dialog)
-  routeOf().showOnTop(dialog)
-  dialog.focus()
   return dialog
 }
 

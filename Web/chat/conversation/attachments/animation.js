@@ -1,4 +1,5 @@
-// Removes the metadata from animations. Each function gives the parts that remain, or null for a still picture.
+// Removes the metadata from pictures without drawing them anew. Each function gives the parts that remain, or null for a
+// still picture unless that is wanted.
 
 /** The chunks that draw a picture. All others are left out, known or not. */
 const PNG_CHUNKS = /^(IHDR|PLTE|IDAT|IEND|tRNS|acTL|fcTL|fdAT|gAMA|cHRM|sRGB)$/
@@ -13,14 +14,14 @@ const letters = (bytes, start, length) => String.fromCharCode(...bytes.subarray(
 const numbers = bytes => new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
 
 /** @param {Uint8Array} bytes */
-export function barePNG(bytes) {
+export function barePNG(bytes, takesStill = false) {
   const kept = [bytes.subarray(0, 8)]
   let isAnimated = false
   for (let start = 8, name = ''; name !== 'IEND';) {
     const end = start + 12 + numbers(bytes).getUint32(start)
     name = letters(bytes, start + 4, 4)
     isAnimated ||= name === 'acTL'
-    if (name === 'IDAT' && !isAnimated) return null
+    if (name === 'IDAT' && !isAnimated && !takesStill) return null
     if (PNG_CHUNKS.test(name)) kept.push(bytes.subarray(start, end))
     start = end
   }
@@ -44,7 +45,7 @@ export function bareWebP(bytes) {
 }
 
 /** @param {Uint8Array} bytes */
-export function bareGIF(bytes) {
+export function bareGIF(bytes, takesStill = false) {
   const [EXTENSION, IMAGE, TRAILER, TIMING] = [0x21, 0x2c, 0x3b, 0xf9]
   /** @param {number} flags */
   const palette = flags => flags & 0x80 ? 6 << (flags & 7) : 0
@@ -60,5 +61,5 @@ export function bareGIF(bytes) {
     if (isImage) frames++
     start = end + 1
   }
-  return frames > 1 ? [...kept, Uint8Array.of(TRAILER)] : null
+  return frames > 1 || takesStill ? [...kept, Uint8Array.of(TRAILER)] : null
 }

@@ -31,10 +31,13 @@ export class FileTray extends HTMLElement {
     const take = (event, data) => {
       const files = [...data.files]
       if (!files.length) return
+      const entries = [...data.items].filter(({ kind }) => kind === 'file').map(item => item.webkitGetAsEntry?.())
+      const folder = entries.find(entry => entry?.isDirectory)
+      if (folder) note(t('{file} is a folder. Compress it, or choose the files in it.', { file: folder.name }))
       // Cells of a spreadsheet come as a text and as a picture. A copied file comes with its name, which is no message.
       const text = event.type === 'paste' && data.getData('text/plain').trim()
       if (!text || files.every(({ name }) => text.includes(name))) event.preventDefault()
-      this.#add(files)
+      this.#add(files.filter((_, index) => !entries[index]?.isDirectory))
     }
     view.addEventListener('paste', event => take(event, event.clipboardData))
     view.addEventListener('drop', event => take(event, event.dataTransfer))

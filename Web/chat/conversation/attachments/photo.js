@@ -52,8 +52,11 @@ async function prepare(file) {
 
 /** @param {File} file @param {string | undefined} format */
 async function convert(file, format) {
-  const frames = await bareAnimation(new Uint8Array(await file.arrayBuffer()), format)
-  const picture = frames ? new Blob(frames, { type: `image/${format}` }) : await redraw(file, format)
+  const bytes = new Uint8Array(await file.arrayBuffer())
+  const frames = await bareAnimation(bytes, format)
+  let picture = frames ? new Blob(frames, { type: `image/${format}` }) : await redraw(file, format)
+  // A screenshot has few colours, and is packed better than a canvas would do it.
+  if (picture.size > file.size) picture = await bareStill(bytes, format).catch(() => null) ?? picture
   const extension = picture.type.slice('image/'.length).replace('jpeg', 'jpg')
   const name = picture.type === file.type ? file.name : `${file.name.replace(/\.[^.]*$/, '')}.${extension}`
   return new File([picture], name, { type: picture.type })
@@ -124,4 +127,15 @@ async function bareAnimation(bytes, format) {
   if (!/acTL|ANIM/.test(new TextDecoder('latin1').decode(bytes))) return null
   const { barePNG, bareWebP } = await import('./animation.js')
   return format === 'png' ? barePNG(bytes) : bareWebP(bytes)
+}
+
+/**
+ * A still picture as it is, but without its metadata. Null for formats whose metadata may say how to turn them.
+ * @param {Uint8Array} bytes @param {string | undefined} format
+ */
+async function bareStill(bytes, format) {
+  if (format !== 'png' && format !== 'gif') return null
+  const { barePNG, bareGIF } = await import('./animation.js')
+  const parts = (format === 'png' ? barePNG : bareGIF)(bytes, true)
+  return parts && new Blob(parts, { type: `image/${format}` })
 }

@@ -11,7 +11,7 @@ import { attachMenu, composerExtensions } from '../slots.js'
 import { placeholderOf } from '../unstarted-chat.js'
 import { formatByKey, isInCodeBlock } from './formatting.js'
 import { MessageEditor } from './message-editor.js'
-import { drawNotices } from './notices.js'
+import { drawNotices, drawUnsendable } from './notices.js'
 import { learnPeople, peopleIn, send } from './outgoing.js'
 import { learnOutsiders, withOutsiders } from './outsiders.js'
 import { WritingAbout } from './writing-about.js'
@@ -99,6 +99,7 @@ export class MessageComposer extends Follower {
     this.#followUnsent()
     this.querySelector('form').hidden = !this.#chat.conversation.canSend
     drawNotices(this.#parts, this.#chat)
+    drawUnsendable(this.#parts, this.#chat, () => this.restore())
     for (const each of this.#extensions) each.draw?.(this.#chat)
   }
 

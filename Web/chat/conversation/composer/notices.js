@@ -4,6 +4,9 @@ import { t } from '../../base/language.js'
 import { roost } from '../../base/roost.js'
 import { leads, lifetime, slowMode } from '../../base/text/summary.js'
 import { when } from '../../base/text/time.js'
+import { ask } from '../../base/ui/ask.js'
+import { copyText } from '../../base/ui/clipboard.js'
+import { draftOf, dropDraft } from '../drafts.js'
 import { manages } from '../rights.js'
 
 /** @typedef {import('/client.js').Conversation} Conversation */
@@ -29,6 +32,25 @@ export function drawNotices(parts, chat) {
   write(parts.slow, slowSeconds ? slowMode(slowSeconds) : '')
 }
 
+/**
+ * Shows a draft that cannot be sent any more, so that the user can read, copy or discard it.
+ * @param {Record<string, any>} parts of the composer @param {import('/client.js').Chat} chat
+ * @param {() => void} onDiscarded
+ */
+export function drawUnsendable(parts, { id, conversation }, onDiscarded) {
+  const { text, files } = draftOf(id)
+  const lines = conversation.canSend ? [] : [text.trim(), ...files.map((/** @type {File} */ { name }) => `📎 ${name}`)]
+  write(parts.draft, lines.filter(Boolean).join('\n'))
+  parts.unsendable.hidden = !parts.draft.textContent
+  parts.copyDraft.hidden = !text.trim()
+  parts.copyDraft.onclick = () => copyText(text)
+  parts.discardDraft.onclick = async () => {
+    if (!await ask(t('Discard what you have typed?'), [t('Discard')])) return
+    dropDraft(id)
+    onDiscarded()
+  }
+}
+
 /** @param {Conversation} conversation an open group that the user has not joined, or one that was open */
 function whyNotJoined({ closed, visibility, history }) {
   if (visibility !== 'open') return t('This is not there, or you may not see it.')
@@ -39,6 +61,7 @@ function whyNotJoined({ closed, visibility, history }) {
 /** @param {Conversation} conversation */
 function whyClosed({ blocked, closed, peer, role, type, silencedUntil }) {
   if (peer?.deleted) return t('This account has been deleted.')
+  if (peer?.removed) return t('This person has left the team.')
   if (peer?.disabled) return t('This account is disabled.')
   if (blocked && peer) return t('You have blocked {name}.', { name: peer.name })
   if (!role) return t('You are not a member of this chat any more.')

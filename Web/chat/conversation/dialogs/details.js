@@ -8,7 +8,7 @@ import { routeOf } from '../../base/route.js'
 import { richText } from '../../base/text/rich-text.js'
 import { handleOf, howMany, nameOf } from '../../base/text/summary.js'
 import { ask } from '../../base/ui/ask.js'
-import { byName, durations, field, form, openDialog, section, select, wideButton } from '../../base/ui/dialog.js'
+import { byName, durations, field, form, openPanel, section, select, wideButton } from '../../base/ui/dialog.js'
 import { openMenu, placeOf } from '../../base/ui/menu.js'
 import { note } from '../../base/ui/notes.js'
 import { photoButton } from '../attachments/photo-button.js'
@@ -46,7 +46,7 @@ export function show(chat, isAdding = false) {
   const mute = wideButton('muted', '', () => attempt(roost.conversations().mute(id, !chat.conversation.muted)))
   mute.hidden = Boolean(chat.isBrowsed)
   const facts = element('small')
-  const dialog = openDialog(title,
+  const dialog = openPanel(id, title,
     element('div', { className: 'invitation' }, avatar, description, facts),
     element('div', { className: 'tiles' }, mute, ...ways(chat)),
     hasLevel(chat.conversation) ? section(t('Notifications'), () => new GroupLevel(id)) : '',
@@ -97,8 +97,8 @@ export function show(chat, isAdding = false) {
 function showPerson(chat) {
   const { peer, role } = chat.conversation
   // Without a role there is no conversation yet, and nothing to set.
-  showDialog('conversation/dialogs/person.js', (peer ?? roost.me).id,
-    ...(role && !roost.me.guest ? [disappearing(chat)] : []))
+  const more = role && !roost.me.guest ? [disappearing(chat)] : []
+  showDialog('conversation/dialogs/person.js', (peer ?? roost.me).id, { chatId: chat.id, more })
 }
 
 /** What members should know before they write. */

@@ -12,7 +12,8 @@ export function show(hasKeys = true) {
   ].map(([text, key]) => row(richText(text), text.replace('example.org', '…'), key && `${control} ${key}`))
   const keys = [
     [t('New line'), '⇧ ↵'], [t('Edit your last message'), '↑'], [t('Search'), `${control} K`],
-    [t('Previous or next chat'), 'Alt ↑ ↓'], [t('Reply to the selected message'), 'R'], [t('Reply in thread'), 'T'],
+    [t('Previous or next chat'), 'Alt ↑ ↓'], [t('Previous or next unread chat'), 'Alt ⇧ ↑ ↓'],
+    [t('Scroll the messages'), '⇞ ⇟'], [t('Reply to the selected message'), 'R'], [t('Reply in thread'), 'T'],
     [t('Select several messages'), t('Space bar')],
     [t('Back to where you were'), 'End'],
     [t('Send later'), `${control} ⇧ ↵`], [t('Formatting and keys'), `${control} /`],

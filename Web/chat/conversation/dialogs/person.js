@@ -6,7 +6,7 @@ import { roost } from '../../base/roost.js'
 import { routeOf } from '../../base/route.js'
 import { handleOf, nameOf, statusOf } from '../../base/text/summary.js'
 import { when } from '../../base/text/time.js'
-import { openDialog, wideButton } from '../../base/ui/dialog.js'
+import { openDialog, openPanel, wideButton } from '../../base/ui/dialog.js'
 import { block } from '../conversation-menu.js'
 import { presenceOf, writeName } from '../people/people.js'
 import { mayWriteTo } from '../rights.js'
@@ -18,23 +18,25 @@ export const styles = 'conversation/styles/person.css'
 
 /**
  * Somebody's card, which stays up to date while it is open.
- * @param {string} id @param {Node[]} more goes below it
+ * @param {string} id @param {{ chatId: string, more: Node[] }} [details] if it stands for the details of a direct chat
  */
-export function show(id, ...more) {
+export function show(id, details) {
   /** @type {Person} */
   let person
   const avatar = document.createElement('roost-avatar')
   const name = element('strong')
   const [handle, presence] = [element('small'), element('small')]
   const [status, about] = [element('p', { dir: 'auto' }), element('p', { dir: 'auto' })]
-  const message = wideButton('write', t('Message'), () => routeOf(dialog).go(addressFor(person)))
+  const message = wideButton('write', t('Message'), () =>
+    details ? dialog.close() : routeOf(dialog).go(addressFor(person)))
   message.classList.add('primary')
   const blocking = element('button', {
     type: 'button', onclick: () => person.blocked ? attempt(roost.unblock(id)) : block(person),
   })
   const actions = element('div', { className: 'actions' }, message, blocking)
   const card = element('div', { className: 'profile' }, avatar, name, handle, presence, status, about, actions)
-  const dialog = openDialog(t('Profile'), card, ...more)
+  const dialog = details ? openPanel(details.chatId, t('Profile'), card, ...details.more)
+    : openDialog(t('Profile'), card)
 
   const drawTimes = () => {
     write(presence, person.blocked ? t('Blocked') : presenceOf(person))

@@ -2,8 +2,11 @@ import { arrange, element, write } from '../../base/dom.js'
 import { explain } from '../../base/errors.js'
 import { t } from '../../base/language.js'
 import { show as showDialog } from '../../base/on-demand.js'
-import { kindOf } from '../../base/text/summary.js'
-import { openDialog } from '../../base/ui/dialog.js'
+import { roost } from '../../base/roost.js'
+import { addressOf, placeOfMessage } from '../../base/route.js'
+import { kindOf, nameOf } from '../../base/text/summary.js'
+import { brief, exact } from '../../base/text/time.js'
+import { openPanel } from '../../base/ui/dialog.js'
 import { Hits } from '../search/hits.js'
 import { emptyRow, fill, messageRow } from '../search/result-rows.js'
 
@@ -33,7 +36,7 @@ export function show(chat, which) {
     const full = hits.isFull ? t('Older ones are only in the chat itself.') : ''
     write(remark, problem ? explain(problem) : messages.length ? full : nothing)
   })
-  openDialog(title, element('div', { className: 'found' }, content, remark, more))
+  openPanel(chat.id, title, element('div', { className: 'found' }, content, remark, more))
     .addEventListener('close', () => hits.close())
 }
 
@@ -50,13 +53,21 @@ function drawFiles(parent, hits, chat) {
     message.attachments.map((file, index) => ({ id: `${message.id} ${index}`, file, message })))
   /** @param {Placed} placed */
   const isTile = ({ file }) => ['picture', 'video'].includes(kindOf(file))
-  /** @param {any} shown @param {Placed} placed */
-  const draw = (shown, { file, message }) => {
+  const make = () => element('figure', {}, element('roost-file'),
+    element('figcaption', {}, element('a', {}, element('span', { className: 'clip', dir: 'auto' }), element('time'))))
+  /** @param {any} figure @param {Placed} placed */
+  const draw = (figure, { file, message }) => {
+    const shown = figure.firstChild
+    const link = figure.lastChild.firstChild
+    link.href = addressOf(placeOfMessage(message))
+    link.title = `${nameOf(message.sender)} · ${exact(message.sentAt)}`
+    write(link.firstChild, nameOf(message.sender))
+    write(link.lastChild, brief(message.sentAt, roost.now()))
     shown.show(file, message, 0)
     if (kindOf(file) === 'voice') return
     shown.onclick = () =>
       showDialog('conversation/attachments/viewer.js', file, chat, message, () => [...hits.messages].reverse())
   }
-  arrange(parent.firstChild, all.filter(isTile), () => element('roost-file'), draw)
-  arrange(parent.lastChild, all.filter(placed => !isTile(placed)), () => element('roost-file'), draw)
+  arrange(parent.firstChild, all.filter(isTile), make, draw)
+  arrange(parent.lastChild, all.filter(placed => !isTile(placed)), make, draw)
 }

@@ -121,6 +121,15 @@ export class ListNavigator {
     highlight(item)
   }
 
+  async toFirst() {
+    /** @type {Chat} */
+    const chat = this.#list.chat
+    const { origin } = this
+    if (chat.hasOlder) await chat.jumpTo(1)
+    const seq = chat.timeline[0]?.seq
+    if (seq && chat === this.#list.chat) await this.jumpTo(seq, undefined, { part: 1, origin })
+  }
+
   /** @param {boolean} maySkip whether the unread messages that this passes over count as read */
   async toLatest(maySkip) {
     const { chat } = this.#list

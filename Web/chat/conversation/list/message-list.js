@@ -1,6 +1,7 @@
 import '../message/chat-event.js'
 import '../message/chat-message.js'
 import { Follower, arrange, element, listen } from '../../base/dom.js'
+import { attempt } from '../../base/errors.js'
 import { t } from '../../base/language.js'
 import { onNewDay, today } from '../../base/new-day.js'
 import { roost } from '../../base/roost.js'
@@ -8,6 +9,7 @@ import { ALSO_EVERYBODY } from '../../base/text/mentions.js'
 import { enterAt } from '../../base/ui/arrow-keys.js'
 import { listExtensions } from '../slots.js'
 import { HeldHeight } from './held-height.js'
+import { withJoiningsFolded } from './joinings.js'
 import { ListNavigator, newestSeq } from './list-navigator.js'
 import { listenTo } from './message-gestures.js'
 import { MessageWindow } from './message-window.js'
@@ -52,6 +54,8 @@ export class MessageList extends Follower {
   #hasUndrawnMissed = false
   /** The chat's timeline at the last drawing. The chat may have a newer one before it reports a change. */
   #drawnTimeline
+  /** The chat's timeline with its "joined" lines folded, and the timeline that this was made `of`. */
+  #folded
   /** Adds lines to the chat's timeline. */
   #withLines
   /** The conversation's last message, which stands in for a history that could not be loaded. */
@@ -176,7 +180,10 @@ export class MessageList extends Follower {
   }
 
   get #timeline() {
-    const { timeline } = this.chat
+    if (this.#folded?.of !== this.chat.timeline) {
+      this.#folded = { of: this.chat.timeline, timeline: withJoiningsFolded(this.chat.timeline, roost.me?.id) }
+    }
+    const { timeline } = this.#folded
     if (!this.#standIn || timeline.some(({ id }) => id === this.#standIn.id)) {
       return this.#withLines?.(timeline) ?? timeline
     }
@@ -198,6 +205,14 @@ export class MessageList extends Follower {
   jumpTo(seq, id, options) { return this.#navigator.jumpTo(seq, id, options) }
 
   toLatest(maySkip = true) { return this.#navigator.toLatest(maySkip) }
+
+  /** Scrolls by this many heights of the view. An infinite number goes to the first or the latest message. */
+  scrollPages(count) {
+    if (count === Infinity) return this.toLatest()
+    if (count === -Infinity) return attempt(this.#navigator.toFirst())
+    this.#readMark.maySkip = true
+    this.#view.scrollBy({ top: 0.85 * count * this.#view.clientHeight })
+  }
 
   #reveal(message) {
     this.#missed = null

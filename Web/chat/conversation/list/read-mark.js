@@ -8,13 +8,18 @@ const LOOK_EVERY_MS = 500
 export const canBeUnread = (message, chat) =>
   !message.deleted && (!message.mine || traitsOf(message, chat).isNewToSender)
 
-/** The first loaded message that one has not read. */
-export const firstUnread = chat => chat.messages
-  .find(each => each.seq > chat.conversation.readSeq && canBeUnread(each, chat) && !traitsOf(each, chat).isQuiet)
+/** The first loaded message that the user has not read, or from which they have marked the chat as unread. */
+export const firstUnread = chat => chat.messages.find(each => each.seq >= (markedFrom(chat) ?? Infinity) ||
+  (each.seq > chat.conversation.readSeq && canBeUnread(each, chat) && !traitsOf(each, chat).isQuiet))
+
+/** The seq up to which a chat looks read. */
+export const looksReadTo = chat => Math.min(chat.conversation.readSeq, (markedFrom(chat) ?? Infinity) - 1)
 
 /** Whether the unread messages may begin before those that are loaded. */
 export const hasEarlierUnread = chat =>
-  chat.hasOlder && chat.timeline[0]?.seq > chat.conversation.readSeq + 1 && firstUnread(chat) !== undefined
+  chat.hasOlder && chat.timeline[0]?.seq > looksReadTo(chat) + 1 && firstUnread(chat) !== undefined
+
+const markedFrom = chat => chat.rootSeq ? null : chat.conversation.unreadFrom
 
 /** Tells the chat how far its messages were seen: on the screen, in a window that somebody uses. */
 export class ReadMark {
@@ -39,7 +44,7 @@ export class ReadMark {
   /** Somebody uses this window, and nothing covers the chat. */
   get isWatched() {
     const root = this.#view.getRootNode()
-    if (document.hidden || !document.hasFocus() || !root.host || root.querySelector('dialog[open]')) return false
+    if (document.hidden || !document.hasFocus() || !root.host || root.querySelector('dialog:modal')) return false
     if (getComputedStyle(this.#view).visibility !== 'visible') return false
     const { left, right, top, bottom } = this.#view.getBoundingClientRect()
     const middle = (from, to, size) => (Math.max(from, 0) + Math.min(to, size)) / 2

@@ -12,6 +12,7 @@ import { closeWith } from '../close-with.js'
 import { current, isInMain } from '../gone.js'
 import { manages, mayRespond, mayRestrict } from '../rights.js'
 import { messageMenu, messageOriginals } from '../slots.js'
+import { markUnread } from '../unread-marks.js'
 import { FAVOURITES, react } from './reacting.js'
 import { traitsOf } from './traits.js'
 
@@ -68,6 +69,8 @@ function entries(list, message, place) {
     copy, download,
     ...added(messageMenu.afterCopy),
     there && ['link', t('Copy link'), () => copyText(linkTo(message))],
+    there && role && !chat.rootSeq && !routeOf().isFixed &&
+      ['unread', t('Mark unread from here'), () => markUnread(message.conversationId, message.seq)],
     isWhole && message.mine && isText(message) && !hasFixedText(message) && chat.conversation.canSend &&
       ['edit', t('Edit'), edit],
     ...added(messageMenu.afterEdit),

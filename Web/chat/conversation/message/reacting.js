@@ -1,7 +1,7 @@
 import { attempt } from '../../base/errors.js'
 import { keep, onDevice, own } from '../../base/storage.js'
 
-export const FAVOURITES = ['👍', '❤️', '😂', '😮', '😢', '🙏']
+export const FAVOURITES = ['👍', '✅', '👀', '❤️', '😂', '😮', '😢', '🙏']
 const RECENT = own('roost.reactions')
 const MAX_RECENT = 3
 

@@ -21,10 +21,10 @@ export const listsPeople = () => isListed ??= admission().then(({ list_people })
  * Writes a name, and behind it the emoji of a status or the mark of a guest, a bot, a placeholder or a disabled
  * account. A long name is cut, and never pushes the mark out of sight.
  * @param {HTMLElement & { drawing?: string }} node @param {string} name
- * @param {Partial<Person & { removed: boolean }> | null} [person] only the Team page knows who was removed
+ * @param {Partial<Person> | null} [person]
  */
 export function writeName(node, name, person) {
-  const state = person?.removed ? t('Removed') : person?.disabled ? t('Disabled') : person?.guest && t('Guest')
+  const state = person?.removed ? t('Left') : person?.disabled ? t('Disabled') : person?.guest && t('Guest')
   const isAwaited = person?.joined === false && !person.disabled && !person.bot
   const mark = [person?.bot && t('Bot'), state, isAwaited && t('Not joined yet')].filter(Boolean).join(' · ')
   const status = statusOf(person ?? {})

@@ -9,6 +9,9 @@ export const styles = 'features/history/history.css'
 /** A day's own heading that is this near the top of the view replaces the floating date, which would cover it. */
 const HEADING_NEAR_PIXELS = 48
 
+/** The date fades once the list has stood still for this long, because it covers a message. */
+const FADES_AFTER_MS = 2000
+
 /** A button over the messages that names the day of the first one in view, and leads to other days. */
 export class FloatingDate {
   #label = element('span')
@@ -16,11 +19,20 @@ export class FloatingDate {
     this.#label, icon('down'))
   #list
   #time = 0
+  #timer = 0
 
   /** @param {import('../../conversation/list/message-list.js').MessageList} list */
   constructor(list) {
     this.#list = list
     this.button.addEventListener('click', () => show('features/history/go-to-day.js', list, this.#time))
+    list.addEventListener('scroll', () => this.#wake(), { capture: true, passive: true })
+    this.#wake()
+  }
+
+  #wake() {
+    this.button.classList.remove('faded')
+    clearTimeout(this.#timer)
+    this.#timer = window.setTimeout(() => this.button.classList.add('faded'), FADES_AFTER_MS)
   }
 
   /**

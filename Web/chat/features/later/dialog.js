@@ -6,7 +6,7 @@ import { needStyles } from '../../base/on-demand.js'
 import { roost } from '../../base/roost.js'
 import { routeOf } from '../../base/route.js'
 import { savedIn } from '../../base/text/saved-note.js'
-import { openDialog } from '../../base/ui/dialog.js'
+import { openPanel } from '../../base/ui/dialog.js'
 import { onePerMessage } from './entries.js'
 import { SavedRow } from './saved-row.js'
 import { isPaused } from './scheduled/pause.js'
@@ -31,7 +31,7 @@ const PAGE = 50
  * @param {Tab} [wanted]
  */
 export function show(wanted) {
-  return openDialog(routeOf().isFixed ? t('Scheduled messages') : t('Later'), new LaterList(wanted))
+  return openPanel(null, routeOf().isFixed ? t('Scheduled messages') : t('Later'), new LaterList(wanted))
 }
 
 /** @param {Entry} entry */

@@ -3,7 +3,9 @@ import { attempt } from '../../base/errors.js'
 import { t } from '../../base/language.js'
 import { roost } from '../../base/roost.js'
 import { SEEN_PIXELS } from '../../conversation/list/read-mark.js'
-import { followDismissal, followUnreadMarks, keepMentions, passedMentions } from '../../conversation/unread-marks.js'
+import {
+  followDismissal, followUnreadMarks, keepMentions, noteSeen, passedMentions, wasSeen,
+} from '../../conversation/unread-marks.js'
 import { UnseenMentions } from './unseen.js'
 
 /**
@@ -66,6 +68,7 @@ export class MentionJump extends Follower {
 
   /** Call it when the list has been drawn or scrolled. */
   update() {
+    for (const seq of this.#unseen.all) if (wasSeen(this.#chat.conversation.id, seq)) this.#unseen.see(seq)
     if (this.isConnected) this.#seeWhatIsInView()
     this.#store()
     const count = this.#unseen.all.length
@@ -128,13 +131,19 @@ export class MentionJump extends Follower {
     for (const item of this.#list.querySelectorAll('roost-message')) {
       if (!unseen.has(item.message.seq)) continue
       const begins = (item.querySelector('.bubble') ?? item).getBoundingClientRect().top
-      if (begins >= top && begins + SEEN_PIXELS <= Math.min(bottom, innerHeight)) this.#unseen.see(item.message.seq)
+      if (begins >= top && begins + SEEN_PIXELS <= Math.min(bottom, innerHeight)) this.#see(item.message.seq)
     }
+  }
+
+  /** @param {number} seq */
+  #see(seq) {
+    this.#unseen.see(seq)
+    noteSeen(this.#chat.conversation.id, seq)
   }
 
   async #jump() {
     const [seq] = this.#unseen.all
-    await attempt(this.#list.jumpTo(seq).then(() => this.#unseen.see(seq)))
+    await attempt(this.#list.jumpTo(seq).then(() => this.#see(seq)))
     // At the end of the chat there is nothing left to scroll to, so nothing else would move the read mark.
     const { scrollHeight, scrollTop, clientHeight } = this.#list
     if (!this.#chat.hasNewer && scrollHeight - scrollTop - clientHeight < 1) this.#readMark.maySkip = true

@@ -8,6 +8,7 @@ import { Hits } from '../../conversation/search/hits.js'
 import { showInstead } from '../../conversation/search/other-list.js'
 import { emptyRow, fill, messageRow } from '../../conversation/search/result-rows.js'
 import { INDEXED_AFTER_MS } from '../../conversation/search/search-delay.js'
+import { followUnreadMarks, passedMentions, wasSeen } from '../../conversation/unread-marks.js'
 import { unreadReplies } from './in-threads.js'
 
 /** @typedef {import('/client.js').Message} Message */
@@ -35,6 +36,7 @@ class Mentions extends Follower {
     this.addEventListener('keydown', event => arrowKeys(event, [...this.#rows.querySelectorAll('button')]))
     this.untilRemoved(roost.conversations().on('change', () => this.#changed()), onNewDay(() => this.#draw()),
       () => clearTimeout(this.#timer), () => this.#hits?.close(), () => this.#threads?.close())
+    this.untilRemoved(...followUnreadMarks(() => this.#draw()))
     this.#load()
   }
 
@@ -77,7 +79,10 @@ class Mentions extends Follower {
     arrange(this.#rows, messages, emptyRow, (/** @type {HTMLElement} */ row, /** @type {Message} */ message) => {
       fill(row, messageRow(message))
       const { readSeq = Infinity } = roost.conversations().get(message.conversationId) ?? {}
-      row.toggleAttribute('unread', message.thread ? replies.has(message) : Number(message.seq) > readSeq)
+      const { conversationId: id, seq, thread } = message
+      const isPassed = passedMentions(thread ? `${id}/${thread}` : id).includes(Number(seq))
+      const isAhead = thread ? replies.has(message) : Number(seq) > readSeq
+      row.toggleAttribute('unread', isPassed || (isAhead && !wasSeen(id, Number(seq))))
     })
     this.#more.hidden = !hasMore && !problem
     write(this.#more, problem ? t('Try again') : t('Show more'))

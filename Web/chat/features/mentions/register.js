@@ -3,14 +3,14 @@ import { preloads, withModule } from '../../base/on-demand.js'
 import { roost } from '../../base/roost.js'
 import { hasMention } from '../../conversation/rows.js'
 import { chatFilters, listExtensions } from '../../conversation/slots.js'
-import { passedMentions } from '../../conversation/unread-marks.js'
+import { passedMentions, withPassedMentions } from '../../conversation/unread-marks.js'
 
 chatFilters.push({
   name: 'mentions',
   icon: 'mention',
   label: () => t('Mentions'),
   module: 'features/mentions/list.js',
-  news: () => roost.conversations().items.some(hasMention) && t('You are mentioned'),
+  news: () => (roost.conversations().items.some(hasMention) || withPassedMentions().length > 0) && t('You are mentioned'),
 })
 
 // The button that leads to the unseen mentions is loaded once a chat has one.

@@ -3,7 +3,7 @@ import '../../client/team.js'
 import { element } from '../../base/dom.js'
 import { explain } from '../../base/errors.js'
 import { t } from '../../base/language.js'
-import { openDialog, section } from '../../base/ui/dialog.js'
+import { openPanel, section } from '../../base/ui/dialog.js'
 import { teamLinks } from './invites.js'
 import { ownerlessGroups } from './ownerless.js'
 import { people } from './people.js'
@@ -16,7 +16,7 @@ export const styles = 'features/team/team.css'
 /** Everything that an admin does for the team. Each part asks the server when it is unfolded. */
 export function show() {
   const ownerless = ownerlessGroups()
-  openDialog(t('Team'), reports(), placeholders(),
+  openPanel(null, t('Team'), reports(), placeholders(),
     part(t('Invite people'), teamLinks), part(t('People'), () => people(ownerless.reload)), ownerless,
     part(t('Default groups'), defaultGroups),
     part(t('Name and logo'), nameAndLogo), part(t('Sign-up and security'), access)).classList.add('team')

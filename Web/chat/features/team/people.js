@@ -75,7 +75,7 @@ const detailOf = person => [handleOf(person), person.role === 'admin' && t('Admi
 /** @param {Person} person */
 const wordsOf = person => [
   person.name, detailOf(person), person.guest ? t('Guest') : '',
-  person.removed ? t('Removed') : person.disabled ? t('Disabled') : person.joined ? '' : t('Not joined yet'),
+  person.removed ? t('Left') : person.disabled ? t('Disabled') : person.joined ? '' : t('Not joined yet'),
 ].join(' ')
 
 /** @param {Person} person @param {() => void} onChanged */

@@ -11,6 +11,7 @@ import { admission } from '../../conversation/groups/invitation.js'
 import { accountSections } from '../../conversation/slots.js'
 import { isSoundOn, switchSound } from '../../conversation/sound.js'
 import { askForPermission, isOn, subscribe, turnOff, unsubscribe } from '../notifications/notifications.js'
+import { notificationTrial, whyNoNotifications } from '../notifications/trial.js'
 import { installButton } from '../phone/install.js'
 import { codeField } from '../second-factor/enrol.js'
 import { SHORTEST_PASSWORD } from '../sign-in/sign-in.js'
@@ -31,7 +32,7 @@ export function show() {
   const resetLinks = section(t('Reset links of the last 30 days'), () => new ResetLinks())
   resetLinks.hidden = !roost.me?.resetLinks.length
   showDialog('shell/dialogs/settings.js',
-    section(t('Notifications'), () => element('div', {}, notifications(), sound())),
+    section(t('Notifications'), () => element('div', {}, notifications(), sound(), notificationTrial())),
     ...accountSections.map(({ title, module }) => section(title(), () => showDialog(module))),
     ...isLocal ? [change, factor, section(t('Delete account'), deletion)] : [],
     resetLinks, installButton(),
@@ -40,29 +41,20 @@ export function show() {
 
 /** The browser asks once, and keeps the answer. */
 function notifications() {
-  const permission = isSecureContext && globalThis.Notification?.permission || 'denied'
+  const obstacle = whyNoNotifications()
   return option(t('Notify me of new messages'), {
-    checked: isOn(), disabled: permission === 'denied',
+    checked: isOn(), disabled: Boolean(obstacle),
     onchange: async (/** @type {{ target: HTMLInputElement }} */ { target }) => {
       if (target.checked) target.checked = await askForPermission()
       else await attempt(turnOff())
     },
-  }, permission === 'denied' ? whyNoNotifications() : '')
+  }, obstacle)
 }
 
 const sound = () => option(t('Play a sound for new messages'), {
   checked: isSoundOn(),
   onchange: (/** @type {{ target: HTMLInputElement }} */ { target }) => switchSound(target.checked),
 })
-
-function whyNoNotifications() {
-  if (!isSecureContext) {
-    return t('Notifications need an address that begins with https://. Ask whoever runs this server.')
-  }
-  return 'Notification' in globalThis
-    ? t('Notifications are blocked for this site. Allow them in the settings of your browser.')
-    : t('This browser has no notifications. On an iPhone, add Roost to the Home Screen.')
-}
 
 function password() {
   const secret = { type: 'password', required: true, autocapitalize: 'none', spellcheck: false }

@@ -3,6 +3,7 @@ import { CHOSEN_LANGUAGE, LANGUAGES, t } from '../../base/language.js'
 import { roost } from '../../base/roost.js'
 import { keep, onDevice } from '../../base/storage.js'
 import { CHOSEN_DENSITY, CHOSEN_THEME } from '../../base/styles.js'
+import { usualDensity } from '../../base/team.js'
 import { section, select } from '../../base/ui/dialog.js'
 import { note } from '../../base/ui/notes.js'
 
@@ -39,7 +40,7 @@ function theme(chat) {
 }
 
 const density = () =>
-  stored(t('Density'), { comfortable: t('Comfortable'), compact: t('Compact') }, CHOSEN_DENSITY, 'comfortable')
+  stored(t('Density'), { comfortable: t('Comfortable'), compact: t('Compact') }, CHOSEN_DENSITY, usualDensity())
 
 /** @param {string} label @param {Record<string, string>} choices @param {string} key @param {string} usual */
 function stored(label, choices, key, usual) {

@@ -3,7 +3,7 @@ import { attempt, explain } from '../../base/errors.js'
 import { t } from '../../base/language.js'
 import { roost } from '../../base/roost.js'
 import { routeOf } from '../../base/route.js'
-import { blockedText, followBlockedSockets } from '../blocked-sockets.js'
+import { describe, followObstacle } from '../obstacles.js'
 
 const PATIENCE_MS = 2000
 
@@ -14,15 +14,15 @@ const NOTICES = {
 }
 
 /**
- * Says so where there is no connection, the service is limited, the device is paused, or nothing can be saved. A short
- * gap is nobody's business: it would only flicker.
+ * Says so where there is no connection, a proxy is in the way, the service is limited, the device is paused, or
+ * nothing can be saved. A short gap is nobody's business: it would only flicker.
  */
 export class ConnectionNotice extends Follower {
   #timer = null
   #notice
   #storageError = null
   #error = null
-  #isBlocked = false
+  #obstacle = null
 
   connectedCallback() {
     this.untilRemoved(roost.on('status', () => this.#watch()), roost.subscribe(({ storageError, error }) => {
@@ -31,8 +31,8 @@ export class ConnectionNotice extends Follower {
       this.#error = error
       this.#show(this.#notice)
     }))
-    this.untilRemoved(followBlockedSockets(isBlocked => {
-      this.#isBlocked = isBlocked
+    this.untilRemoved(followObstacle(obstacle => {
+      this.#obstacle = obstacle
       this.#show(this.#notice)
     }))
     this.#watch()
@@ -53,14 +53,20 @@ export class ConnectionNotice extends Follower {
   #show(notice) {
     this.#notice = notice
     // It goes first: without storage, the promise to send later would not hold.
-    const shown = this.#storageError ? [explain(this.#storageError)] : this.#error ? this.#pauseNotice() : notice
+    const shown = this.#storageError ? [explain(this.#storageError)] : this.#error ? this.#pauseNotice()
+      : this.#obstacleNotice() ?? notice
     if (!shown) return this.replaceChildren()
-    const [usualText, action, run] = shown
-    const text = shown === NOTICES.offline && this.#isBlocked ? blockedText() : usualText
+    const [text, action, run] = shown
     // A button that is made anew would lose the focus, and a click that has begun.
     if (this.textContent === text + (action || '')) return
     this.replaceChildren(element('p', {}, text))
     if (action) this.append(element('button', { type: 'button', className: 'link', onclick: run }, action))
+  }
+
+  /** The page around an element is not ours to reload. */
+  #obstacleNotice() {
+    if (this.#obstacle !== 'gateway') return this.#obstacle && [describe(this.#obstacle), ...NOTICES.offline.slice(1)]
+    return [describe('gateway'), routeOf(this)?.isInAddress && t('Sign in'), () => location.reload()]
   }
 
   /** A page that has the element signs its users in by itself. */

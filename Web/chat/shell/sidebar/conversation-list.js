@@ -1,32 +1,40 @@
 import { Follower, arrange, element, listen, write } from '../../base/dom.js'
 import { t } from '../../base/language.js'
 import { onNewDay, today } from '../../base/new-day.js'
-import { withModule } from '../../base/on-demand.js'
+import { preloads, withModule } from '../../base/on-demand.js'
 import { roost } from '../../base/roost.js'
 import { routeOf } from '../../base/route.js'
+import { currentTeam, followTeam } from '../../base/team.js'
 import { isGroup } from '../../base/text/summary.js'
 import { arrowKeys, enterAt } from '../../base/ui/arrow-keys.js'
 import { placeOf } from '../../base/ui/menu.js'
 import { conversationMenu } from '../../conversation/conversation-menu.js'
 import { followDrafts, loadDrafts, threadsWithDrafts } from '../../conversation/drafts.js'
 import { listsPeople } from '../../conversation/people/people.js'
-import { followUnreadMarks, markedUnread, withPassedMentions } from '../../conversation/unread-marks.js'
+import { followUnreadMarks, migrateUnreadMarks, withPassedMentions } from '../../conversation/unread-marks.js'
 import './conversation-row.js'
 import { hasFailure, hasMention, hasNews } from '../../conversation/rows.js'
 import { Filters } from './filters.js'
 import { OpenRow } from './open-row.js'
+import { SectionHeading, inSections, withFixedPins } from './sections.js'
 
 const NEAR_END = 600
 /** So many chats are loaded without any scrolling, so that counts and choices have them all. */
 const LOADED_AHEAD = 1000
 const PAUSE_AFTER_FAILURE_MS = 3000
 
-/** All conversations, the latest first, or those of a filter. Archived chats are behind a line at the top. */
+preloads.push('shell/sidebar/mark-all-read.js')
+
+/**
+ * All conversations, the latest first, or those of a filter. A team has them in sections. Archived chats are behind a
+ * line at the top.
+ */
 export class ConversationList extends Follower {
   #filters = new Filters(this)
   #openRow = new OpenRow(this)
   #remark = element('p', { className: 'empty', role: 'status', hidden: true })
   #archive = element('button', { type: 'button', className: 'link', hidden: true })
+  #markAll = element('button', { type: 'button', className: 'link', hidden: true }, t('Mark all as read'))
   #rows = element('div', { role: 'list' })
   #empty = this.querySelector('div')
   #archived = false
@@ -37,11 +45,12 @@ export class ConversationList extends Follower {
   #hasDrawnWaiting = false
 
   connectedCallback() {
-    this.prepend(this.#archive, this.#rows, this.#remark)
+    this.#markAll.dataset.show = 'shell/sidebar/mark-all-read.js'
+    this.prepend(this.#archive, this.#markAll, this.#rows, this.#remark)
     const draw = () => this.draw()
     this.untilRemoved(roost.conversations().subscribe(draw), listen(routeOf(this), 'change', draw),
       ...followUnreadMarks(draw), ...followDrafts(draw))
-    this.untilRemoved(this.#openRow.watch(), onNewDay(draw))
+    this.untilRemoved(this.#openRow.watch(), onNewDay(draw), followTeam(draw))
     loadDrafts().then(draw)
     this.#offerPeople()
     this.untilRemoved(roost.on('status', status => status === 'online' && this.#offerPeople()))
@@ -63,8 +72,8 @@ export class ConversationList extends Follower {
     const archived = items.filter(conversation => conversation.archived)
     const mayHaveArchived = archived.length > 0 || (hasMore && items.length >= LOADED_AHEAD)
     if (!mayHaveArchived) this.#archived = false
-    const [marked, mentioned] = [new Set(markedUnread()), new Set(withPassedMentions())]
-    const isWaiting = chat => hasNews(chat) || hasFailure(chat) || marked.has(chat.id) || mentioned.has(chat.id)
+    const mentioned = new Set(withPassedMentions())
+    const isWaiting = chat => hasNews(chat) || hasFailure(chat) || chat.unreadFrom || mentioned.has(chat.id)
     // A chat that is being read keeps its row until another one is opened.
     const isUnread = chat => isWaiting(chat) ||
       (chat.id === route.open && [...this.#rows.children].some(row => row.itemId === chat.id))
@@ -73,20 +82,25 @@ export class ConversationList extends Follower {
     // The open chat stays in the filtered list only if it was unread.
     if (chosen !== this.#drawnFilter) this.#rows.replaceChildren()
     this.#drawnFilter = chosen
-    const shown = listed.filter({ unread: isUnread, groups: isGroup }[chosen] ?? Boolean)
+    const shown = withFixedPins(listed.filter({ unread: isUnread, groups: isGroup }[chosen] ?? Boolean))
+    const hasSections = currentTeam() && !this.#archived && chosen !== 'groups'
     const drafted = threadsWithDrafts().filter(key => key !== `${route.open}/${route.thread}`)
     const date = today()
-    arrange(this.#rows, shown, () => document.createElement('roost-conversation'), (row, conversation) => {
-      const { id } = conversation
-      row.show(conversation, {
-        open: id === route.open, isMarked: marked.has(id), hasPassedMention: mentioned.has(id),
+    const make = ({ chats }) => chats ? new SectionHeading() : document.createElement('roost-conversation')
+    arrange(this.#rows, hasSections ? inSections(shown, route.open) : shown, make, (row, item) => {
+      if (item.chats) return row.show(item, () => this.draw())
+      const { id } = item
+      row.show(item, {
+        open: id === route.open, hasPassedMention: mentioned.has(id),
         draftedThread: drafted.find(key => key.startsWith(id)), today: date,
       })
     })
     this.#openRow.follow(items.find(({ id }) => id === route.open))
     this.#drawWaiting(items.filter(chat => !chat.archived && isWaiting(chat)), mentioned)
-    enterAt(this.#links.find(link => link.ariaCurrent) ?? this.#links[0], this.#links)
+    enterAt(this.#links.find(link => link.matches('button:focus')) ?? this.#links.find(link => link.ariaCurrent) ??
+      this.#links[0], this.#links)
     this.#filters.draw()
+    this.#markAll.hidden = chosen !== 'unread' || this.#archived || !listed.some(isWaiting)
     const nothing = { unread: hasMore ? t('Looking for unread chats…') : t('No unread chats'), groups: t('No groups') }
     const lacksChats = this.#isIncomplete && hasMore && roost.status === 'online'
     const ifEmpty = shown.length ? '' : nothing[chosen] ?? ''
@@ -100,16 +114,18 @@ export class ConversationList extends Follower {
     this.#archive.ariaDescription = mark ? t('You are mentioned') : null
     this.#empty.hidden = !loaded || items.length > 0 || lacksChats
     this.#loadMore()
+    queueMicrotask(migrateUnreadMarks)
   }
 
   /** The conversation above or below the open one. */
-  neighbour(step) {
-    const rows = [...this.#rows.children]
+  neighbour(step, mustBeUnread) {
+    const rows = [...this.#rows.children].filter(row => row.conversation)
     const index = rows.findIndex(row => row.conversation.id === routeOf(this).open)
-    return rows[index + step]?.conversation
+    const ahead = step > 0 ? rows.slice(index + 1) : rows.slice(0, Math.max(index, 0)).reverse()
+    return ahead.find(row => !mustBeUnread || row.hasAttribute('unread'))?.conversation
   }
 
-  get #links() { return [...this.#rows.querySelectorAll('a')] }
+  get #links() { return [...this.#rows.querySelectorAll('a, roost-section button')] }
 
   /** The code for the start screen loads only once that screen has something to show. */
   #drawWaiting(chats, mentioned) {

@@ -3,7 +3,7 @@ import { t } from '../../base/language.js'
 import { copy } from '../../base/markup.js'
 import { roost } from '../../base/roost.js'
 import { addressOf } from '../../base/route.js'
-import { lastWords, titleOf, typists, wordsReady } from '../../base/text/summary.js'
+import { lastWords, nameOf, titleOf, typists, wordsReady } from '../../base/text/summary.js'
 import { brief } from '../../base/text/time.js'
 import { draftOf } from '../../conversation/drafts.js'
 import { writeName } from '../../conversation/people/people.js'
@@ -22,10 +22,11 @@ export class ConversationRow extends HTMLElement {
   /** The key of a thread of this chat that has a draft and is not open. */
   draftedThread
 
-  show(conversation, { open, isMarked, hasPassedMention, draftedThread, today }) {
+  show(conversation, { open, hasPassedMention, draftedThread, today }) {
     this.#parts ??= this.#build()
     this.link.ariaCurrent = open ? 'page' : null
     const { type, unread, threadUnread, totalUnread = unread } = conversation
+    const isMarked = conversation.unreadFrom !== null
     this.#parts.marked.hidden = !isMarked || totalUnread > 0
     this.toggleAttribute('unread', isMarked || hasNews(conversation) || hasFailure(conversation))
     this.toggleAttribute('calm', isMentionsOnly(conversation))
@@ -65,8 +66,11 @@ export class ConversationRow extends HTMLElement {
 
   #writeLast() {
     const shown = this.#shown
+    const reaction = !this.#draft && reactionIn(shown)
     const line = this.#draft ? { by: t('Draft'), words: [this.#draft], isReply: this.#isDraftInThread }
-      : lastWords(shown)
+      : reaction ? { words: [t('{name} reacted {emoji} to your message', reaction)] } : lastWords(shown)
+    write(this.#parts.reacted, reaction ? reaction.emoji : '')
+    this.#parts.reacted.ariaLabel = this.#parts.reacted.title = reaction ? line.words[0] : ''
     writeLine(this.#parts.last, shown.typing.length ? { words: [typists(shown)] } : line)
     wordsReady(shown.lastMessage)?.then(() => this.#writeLast())
   }
@@ -76,6 +80,13 @@ export class ConversationRow extends HTMLElement {
     this.append(copy('conversation'))
     return parts(this)
   }
+}
+
+/** A device that was not there for the reaction still finds it on the user's own last message. */
+function reactionIn({ lastReaction, lastMessage, peer }) {
+  if (lastReaction) return { name: nameOf(lastReaction.user) || t('Somebody'), emoji: lastReaction.emoji }
+  const found = lastMessage?.mine && lastMessage.reactions.find(({ count, mine }) => count > Number(mine))
+  return found && { name: peer ? nameOf(peer) : t('Somebody'), emoji: found.emoji }
 }
 
 function draftWords(key) {

@@ -1,4 +1,4 @@
-import { Follower, arrange, element, write } from '../../base/dom.js'
+import { Follower, arrange, element, icon, write } from '../../base/dom.js'
 import { explain } from '../../base/errors.js'
 import { t } from '../../base/language.js'
 import { onNewDay } from '../../base/new-day.js'
@@ -22,6 +22,8 @@ export const show = (results, conversation) => results?.within(conversation)
 /** One field finds all: chats by their title, people to write to, open groups, and all messages that one may read. */
 export class SearchResults extends Follower {
   #field = /** @type {HTMLInputElement} */ (this.parentElement.querySelector('#search'))
+  /** This shows the chat to which the search is limited, and lifts the limit. */
+  #limit = /** @type {HTMLElement} */ (this.parentElement.querySelector('#within'))
   #everywhere = this.#field.placeholder
   #sections = {
     chats: section(t('Chats'), chatRow),
@@ -75,24 +77,41 @@ export class SearchResults extends Follower {
         redraw()
       })
     }
+    this.#limit.addEventListener('click', () => {
+      this.#searchEverywhere()
+      this.#field.focus()
+    })
+    this.untilRemoved(routeOf(this).follow(id => id && this.#within && id !== this.#within.id && this.close()))
     if (this.#field.value) this.#search()
   }
 
   /** Searches the messages of one conversation next. */
   within(conversation) {
     this.close()
-    this.#within = conversation
-    this.#field.placeholder = t('Search in {chat}', { chat: conversation.title })
+    this.#limitTo(conversation)
     // On a phone the list is another page.
     if (!this.#field.offsetParent) routeOf(this).go(null)
     this.#field.focus()
   }
 
   close() {
-    this.#within = null
+    this.#limitTo(null)
     this.#field.value = ''
-    this.#field.placeholder = this.#everywhere
     this.#forget()
+  }
+
+  #searchEverywhere() {
+    this.#limitTo(null)
+    this.#text = ''
+    this.#search()
+  }
+
+  #limitTo(conversation) {
+    this.#within = conversation
+    this.#field.placeholder = conversation ? t('Search in {chat}', { chat: conversation.title }) : this.#everywhere
+    this.#limit.hidden = !conversation
+    const label = element('span', { className: 'clip' }, this.#field.placeholder)
+    this.#limit.replaceChildren(...conversation ? [label, icon('close', t('Search everywhere'))] : [])
   }
 
   /** Opens the best match for what is in the field now. A message or a suggestion is taken only if it was on screen. */
@@ -122,7 +141,7 @@ export class SearchResults extends Follower {
   /** What is known here is there at once; the server's answer comes below it. */
   #search() {
     const text = this.#field.value
-    if (!text.trim()) return this.close()
+    if (!text.trim()) return this.#forget()
     if (text === this.#text) return
     this.#hits?.close()
     const { words, operators } = parseQuery(text)

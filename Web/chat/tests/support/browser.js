@@ -338,5 +338,5 @@ function keepNotes() {
 /** Keys as WebDriver names them. */
 export const Key = {
   Enter: '\uE007', ArrowUp: '\uE013', ArrowDown: '\uE015', ArrowLeft: '\uE012', Escape: '\uE00C', Control: '\uE009',
-  Release: '\uE000', Tab: '\uE004',
+  Release: '\uE000', Tab: '\uE004', PageUp: '\uE00E', End: '\uE010',
 }
