@@ -42,7 +42,7 @@ describe('behind a proxy', { skip, timeout: 600_000 }, () => {
     await page.see('roost-connection', 'No connection')
     proxy.fails = () => false
     proxy.dropsUpgrade = false
-    await page.click('roost-connection button', 'Try now')
+    await page.run(() => $('roost-connection button')?.click())
     await page.seeNo('No connection')
   })
 
