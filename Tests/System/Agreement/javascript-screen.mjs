@@ -12,7 +12,7 @@ const SUBJECTS = {
 }
 
 /** These events tell of no single change. `status` and `signedOut` come only when a session ends. */
-const NOT_COUNTED = ['change', 'status', 'signedOut', 'settings', 'team']
+const NOT_COUNTED = ['change', 'status', 'signedOut', 'settings', 'team', 'unreachable']
 
 /** The objects that an app keeps on its screen. Reading them asks no node, so it repairs nothing. */
 export class Screen {

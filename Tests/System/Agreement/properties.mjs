@@ -18,6 +18,7 @@ const NOT_COMPARED = {
   javascript: {
     'client.nodes': OF_THE_DEVICE,
     'client.call': EXCEPTED,
+    'lastReaction': 'It is the news of a change, which a new device has not got. The reactions themselves are compared.',
     'typing': EXCEPTED,
     'firstUnread': AT_OPENING,
   },
