@@ -81,6 +81,7 @@ export async function browse(client, id, history, followers, { Catalog, Chat, Ro
   async function change(op, _id, { seq }) {
     if (op !== 'delete') return refuse()
     await http.delete(`/team/conversations/${id}/messages/${seq}`)
+    client.handedOut.gone({ conversationId: id, from: Number(seq), to: Number(seq) })
     await core.catalog.messages(id, { seqs: seq })
     return null
   }

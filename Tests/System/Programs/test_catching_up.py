@@ -20,21 +20,28 @@ def set_own(user, conversation, **settings):
 
 
 def test_a_mark_as_unread_lasts_until_the_next_reading(team):
-    ann, bob = team.hire(), team.hire()
-    group = ann.group("Plans", bob)
+    ann, bob, cem = team.hire(), team.hire(), team.hire()
+    group = ann.group("Plans", bob, cem)
     first, last = (ann.send(group, text) for text in ("one", "two"))
     read = {"op": "read", "conversation_id": group, "seq": last}
     exchange(bob, [read])
     assert_becomes(lambda: own(bob, group)["read_seq"], last)
 
+    # Bob's read mark is still among those that the leader commits, but it was made before this mark.
+    set_own(bob, group, unread_from=first)
+    later = cem.send(group, "three")
+    exchange(ann, [read | {"seq": later}])
+    assert_becomes(lambda: own(ann, group)["read_seq"], later)
+    assert own(bob, group)["unread_from"] == first
+
     for end in (
         lambda: exchange(bob, [read]),
         lambda: set_own(bob, group, unread_from=None),
-        lambda: bob.send(group, "three"),
+        lambda: bob.send(group, "four"),
     ):
         set_own(bob, group, unread_from=first)
         marked = own(bob, group)
-        assert (marked["unread_from"], marked["unread"]) == (first, 0)
+        assert (marked["unread_from"], marked["unread"]) == (first, 1)
         assert marked["read_seq"] == last
         assert "unread_from" not in own(ann, group)
         end()

@@ -173,7 +173,7 @@ def test_a_way_of_ending_with_each_grant(acme, column, way):
 
 def test_a_token_alone_does_not_delete_an_account_that_has_a_password(acme):
     ann = acme.hire()
-    assert outcome(ann.attempt("DELETE", "/me?messages=remove")) == "password_required"
+    assert outcome(ann.attempt("DELETE", "/me")) == "password_required"
     assert outcome(ann.attempt("DELETE", "/me", {"password": PASSWORD})) == "ok"
 
 

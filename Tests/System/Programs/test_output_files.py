@@ -18,6 +18,7 @@ PRIVATE = {
     "ws": "--user ann --json",
     "users invite create": "",
     "users reset-link": "--username ann",
+    "users placeholder-links": "",
     "team setup": "--name Acme",
 }
 OTHERS = """

@@ -36,6 +36,8 @@ export class Route extends EventTarget {
   /** `threads` or `mentions`, if the sidebar shows those instead of the chats. */
   otherList = null
   dialogs = []
+  /** @type {HTMLDialogElement | null} The dialog that stands beside the chat. Back closes it before the layers. */
+  panel = null
   /** The page keeps `open` in its address, so links to chats work in other tabs. */
   isInAddress = false
   #fixed = null
@@ -93,6 +95,11 @@ export class Route extends EventTarget {
 
   showList(name) {
     this.otherList = name
+    this.dispatchEvent(new Event('change'))
+  }
+
+  showPanel(panel) {
+    this.panel = panel
     this.dispatchEvent(new Event('change'))
   }
 

@@ -17,6 +17,8 @@ export function conversationMenu(conversation, place, more = []) {
   const list = roost.conversations()
   const hasList = !routeOf().isFixed
   const isUnread = hasUnread(conversation)
+  // The user has no settings in an open group that they have not joined.
+  if (!list.get(id)) return openMenu(conversation.title, more, place)
   openMenu(conversation.title, [
     ...more,
     lastMessage?.thread && ['thread', t('Show the last reply'), () => routeOf().go(threadOf(lastMessage))],

@@ -108,7 +108,12 @@ suite('back from a holiday, in a team', { skip }, () => {
     await page.see('roost-scheduled')
     await isBeside()
     await page.typeBlindly(Key.Escape)
+    await page.until(() => !$('dialog') && history.state.depth === 1)
+    await page.click('roost-view header .about')
+    await isBeside()
+    await page.back()
     await page.until(() => !$('dialog'))
+    await page.see('roost-view header', 'Named')
   })
 
   test('the limit of a search is visible, and ends with its chat', async () => {

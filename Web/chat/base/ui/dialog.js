@@ -28,8 +28,7 @@ export function openPanel(conversationId, title, ...content) {
   const route = routeOf()
   const app = layer().querySelector(':scope > #app')
   if (!app || !getComputedStyle(app).getPropertyValue('--has-room')) return openDialog(title, ...content)
-  const former = app.querySelector(':scope > dialog[open]')
-  if (former) requestClose(former)
+  if (route.panel) requestClose(route.panel)
   const panel = app.appendChild(dialogWith(title, content))
   const stops = [
     listen(route, 'change', () => {
@@ -45,7 +44,12 @@ export function openPanel(conversationId, title, ...content) {
   panel.addEventListener('close', () => {
     panel.remove()
     for (const stop of stops) stop()
+    if (route.panel !== panel) return
+    route.showPanel(null)
+    // The chat may have been hidden behind the thread, and typing must not go there unnoticed.
+    if (route.thread) app.querySelector('roost-thread textarea')?.focus()
   })
+  route.showPanel(panel)
   panel.show()
   panel.focus()
   return panel

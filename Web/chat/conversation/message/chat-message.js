@@ -48,6 +48,7 @@ export class ChatMessage extends HTMLElement {
     const names = place.names(message).join('\n')
     this.#parts ??= this.#build()
     this.#offerStop(message.streaming && canSend)
+    this.classList.toggle('read-only', !canSend)
     for (const tool of messageTools) this.#parts[tool.name].hidden = !tool.isOffered(message, place.chat)
     for (const part of messageParts) this.#drawOnDemand(part, place.chat, message)
     const isSame = drawn.message === message && drawn.names === names && drawn.date === date

@@ -23,12 +23,12 @@ export function placeholders() {
   return part
 }
 
-async function awaited() {
+export async function awaited() {
   return (await everybody()).filter(({ joined, mayReset, disabled }) => !joined && mayReset && !disabled)
 }
 
 /** @param {Person[]} people */
-const contentFor = people => element('div', { className: 'team-people' },
+export const contentFor = people => element('div', { className: 'team-people' },
   element('small', {}, t('Each of them needs their own link to find their chats.')),
   wideButton('link', t('Create links for all'), () => linksForAll(people)),
   element('ul', { ariaLabel: t('Not joined yet') }, ...people.slice(0, MAX_ROWS).map(rowOf)))

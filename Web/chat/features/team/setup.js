@@ -9,6 +9,7 @@ import { showStep, step, wayOut } from '../../base/ui/step.js'
 import { groupCreator } from '../../conversation/groups/creation.js'
 import { linkBox } from '../../conversation/groups/link-box.js'
 import { logoPicker } from './logo.js'
+import { awaited, contentFor } from './placeholders.js'
 import { withDefaultGroup } from './settings.js'
 
 export const styles = 'features/team/team.css'
@@ -49,10 +50,18 @@ export function show() {
     group ??= await create({ name, people: [], visibility: 'open', history: 'all', membersAdd: true })
     inTab.removeItem(SETTING_UP)
     await roost.team.update(await withDefaultGroup(group.id, true))
-    offerLink()
+    await offerLink()
   }
 
-  function offerLink() {
+  /** People whom an import has brought need their own links. A common one would give them second accounts. */
+  async function offerLink() {
+    const people = await awaited().catch(() => [])
+    if (!people.length) return offerCommonLink()
+    const title = heading(3, t('Invite your colleagues'), '')
+    showStep(place, step([title, contentFor(people)], t('Done'), () => route.go(group?.id ?? null), 'team'))
+  }
+
+  function offerCommonLink() {
     const title =
       heading(3, t('Invite your colleagues'), t('Anybody with this link can create an account, for a week.'))
     const later = element('small', {}, t('Pass the link on now. It cannot be shown again.'), ' ',

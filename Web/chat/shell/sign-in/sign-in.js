@@ -74,7 +74,8 @@ export class SignIn extends HTMLElement {
     const needsSetup = Boolean(ways.needs_setup) && (passwords || hasProvider) && group !== null
     this.#parts.setup.hidden = !needsSetup
     this.#parts.command.textContent = 'roost team setup --name NAME'
-    this.#parts.closed.hidden = mayRegister || !passwords || hasProvider || Boolean(group) || needsSetup
+    this.#parts.closed.hidden =
+      mayRegister || !passwords || hasProvider || Boolean(group) || needsSetup || this.#isSuggested
     this.#parts.invitation.replaceChildren(...aboutInvite(invite, mayRegister || hasProvider))
     this.#takesPasswords = passwords
     this.#canLink = passwords || Boolean(hasProvider)

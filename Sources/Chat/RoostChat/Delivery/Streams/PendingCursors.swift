@@ -56,7 +56,8 @@ package struct PendingCursors: Sendable {
             // At the limit, the cursor is dropped. The device then gets those messages again in its next session.
             guard cursors.count < Self.maxCursors || cursors[key] != nil else { continue }
             if load(advance.conversation, advance.user) {
-                guard state.isChanged(by: advance) else { continue }
+                guard state.cursor(advance.user, advance.device, advance.conversation) ?? 0 < advance.seq
+                else { continue }
             } else if cursors[key] == nil {
                 guard mayDefer(for: advance.user, partitions: state.limits.partitions) else { continue }
                 deferred[advance.user, default: 0] += 1
@@ -128,7 +129,7 @@ package struct PendingCursors: Sendable {
                 deferred[key.user, default: 0] += 1
                 return true
             }
-            guard state.isChanged(by: key.advanced(to: seq)),
+            guard state.cursor(key.user, key.device, key.conversation) ?? 0 < seq,
                 state.lastSeq(of: key.conversation) ?? 0 >= seq,
                 !state.readableRanges(key.user, key.conversation).isEmpty
             else { return false }

@@ -42,7 +42,16 @@ package struct MarkUnreadCommand: Sendable, Equatable, StoredCommand, WireRecord
 }
 
 extension PartitionState {
-    /// Ends a member's mark as unread if they have read up to its message, whether or not their read mark has risen.
+    /// Returns the command that ends a member's mark as unread, if this read mark reaches its message. The leader asks
+    /// when the read mark arrives. By the time of its commit, the member may have marked the conversation after reading.
+    package func endOfUnreadMark(by advance: CursorAdvance) -> Command? {
+        guard advance.device == .reader, let position = position(of: advance.conversation),
+            conversations[position].members.settings(of: advance.user).unreadFrom ?? .max <= advance.seq
+        else { return nil }
+        return Command(MarkUnreadCommand(advance.conversation, of: advance.user, from: nil))
+    }
+
+    /// Ends a member's mark as unread if their own message has marked the conversation as read up to there.
     mutating func noteReading(upTo seq: UInt64, by user: UserID, at position: Int, into output: inout ApplyOutput) {
         var settings = conversations[position].members.settings(of: user)
         guard let from = settings.unreadFrom, from <= seq else { return }

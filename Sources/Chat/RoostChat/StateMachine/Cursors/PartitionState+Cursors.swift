@@ -10,9 +10,6 @@ extension PartitionState {
                 advance.seq <= conversations[position].lastSeq,
                 conversations[position].members.isCurrentOrFormer(advance.user)
             else { continue }
-            if advance.device == .reader {
-                noteReading(upTo: advance.seq, by: advance.user, at: position, into: &output)
-            }
             let former: MemberMark = conversations.reading(position) { conversation in
                 if advance.device == .reader, advance.seq > conversation.readMark(of: advance.user) {
                     conversation.announceThreadCounts(to: advance.user, into: &output)
@@ -41,13 +38,6 @@ extension PartitionState {
     /// Nil if the device has never acknowledged anything there. Its start time applies then.
     package func cursor(_ user: UserID, _ device: DeviceID, _ conversation: ConversationID) -> UInt64? {
         viewing(conversation, as: user) { $0.cursors.seq(user: user, device: device) }
-    }
-
-    /// Whether an advance raises its cursor, or is a read mark that ends its user's mark as unread.
-    func isChanged(by advance: CursorAdvance) -> Bool {
-        if cursor(advance.user, advance.device, advance.conversation) ?? 0 < advance.seq { return true }
-        guard advance.device == .reader, let position = position(of: advance.conversation) else { return false }
-        return conversations[position].members.settings(of: advance.user).unreadFrom ?? .max <= advance.seq
     }
 
     /// Those of some users' devices, sorted by user, then device.

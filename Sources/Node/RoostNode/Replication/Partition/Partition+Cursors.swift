@@ -11,6 +11,10 @@ extension Partition {
             return
         }
         cursors.note(advances, state) { load($0, for: $1) == .cached }
+        for advance in advances {
+            guard let command = state.endOfUnreadMark(by: advance) else { continue }
+            node.onCore { $0.leaders.proposeQuietly(command, partition: self.id) }
+        }
         hurry(for: advances)
         scheduleCursorCommit()
     }
