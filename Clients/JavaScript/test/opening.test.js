@@ -95,7 +95,8 @@ suite('opening and closing', { timeout: 120_000 }, () => {
   test('every function that gives something to close is tested here', () => {
     const types = readFileSync(new URL('../client.d.ts', import.meta.url), 'utf8')
     const found = [...types.matchAll(/^ {2}(\w+)\((?:(?!^ {2}[\w/])[^])*?\): Promise<(?:Chat|Threads?)>/gm)]
-    assert.deepEqual(found.map(([, name]) => name).sort(), [...Object.keys(OPENERS), 'threads'].sort())
+    // `browse` shares nothing, but gives each caller a chat of their own. See `browsing.test.js`.
+    assert.deepEqual(found.map(([, name]) => name).sort(), [...Object.keys(OPENERS), 'threads', 'browse'].sort())
   })
 
   for (const [name, prepare] of Object.entries(OPENERS)) {

@@ -95,7 +95,7 @@ describe('calls', { skip, timeout: 600_000 }, () => {
   })
 
   test('the other side follows the microphone, the camera and the screen, also above a dialog', async () => {
-    await ann.page.click('roost-view .about')
+    await ann.page.run(() => $('[data-show=settings]').click())
     await ann.page.see('dialog > .call')
     await ann.press('Mute')
     await bob.page.see('.call [aria-label=Muted]')

@@ -83,7 +83,7 @@ describe('finding mentions, pins and unread chats', { skip, timeout: 600_000 }, 
     await fill(chat, 30)
     const other = await scene.openGroup('Elsewhere')
     await other.send(`see ${link}`)
-    await page.click('roost-message a', link)
+    await page.click('roost-message a', 'Message in Source')
     await seeInView('the question')
     await follow(`${chat.id}/0/${reply.seq}`)
     await seeInView('the answer', 'roost-thread')

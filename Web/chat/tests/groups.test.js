@@ -157,7 +157,7 @@ describe('life in a group', { skip, timeout: 600_000 }, () => {
     await page.see('.viewer [alt="one.gif"]')
     await page.click('.viewer :has(> [aria-label=Close])')
     await chat.delete(two)
-    await page.see('.gallery roost-file:only-child')
+    await page.see('.gallery figure:only-child')
     await scene.closeDialogs()
     await scene.choose('Pinned messages')
     await page.click('dialog .result', 'the door code')
@@ -192,10 +192,13 @@ describe('life in a group', { skip, timeout: 600_000 }, () => {
   })
 
   test('a chat that is marked as unread stays so until it is opened', async () => {
-    await scene.openGroup('Later')
+    await (await scene.openGroup('Later')).send('For later')
+    await page.see('roost-message', 'For later')
+    await page.until(() => !$$('roost-conversation[unread]').some(row => row.textContent.includes('For later')))
     await scene.choose('Mark as unread')
     await page.see('#app:not([open]) #sidebar')
     await page.until(() => !location.hash)
+    await until(ann.conversations(), ({ items }) => items.some(({ unreadFrom }) => unreadFrom))
     await page.reload()
     await page.see('roost-conversation[unread]:has(.dot:not([hidden]))', 'Later')
     await scene.open('Later')

@@ -106,7 +106,7 @@ suite('people join and leave a team', { skip: skip || noAxe }, () => {
     await page.see('.ask p', 'The invite link by which they came stops working')
     assert.deepEqual(await barriers(page), [])
     await agree('removed')
-    await page.see('.team-people small', 'Removed')
+    await page.see('.team-people small', 'Left')
     await scene.closeDialogs()
     await scene.open('Builds')
     await page.see('roost-event', 'dan left')

@@ -27,6 +27,7 @@ const GUARDS = {
   'conversation/composer/message-composer.js dropDraft': 'the draft is sent, or moves to another key',
   'conversation/composer/message-editor.js dropEdit': /ask\(t\('Discard what you have typed/,
   'conversation/message/message-menu.js discard': /ask\(t\('Delete this message/,
+  'conversation/composer/notices.js dropDraft': /await ask\(/,
   'conversation/composer/unfinished-edits.js dropEdit': 'the edit changes nothing, or becomes a draft',
   'shell/devices/claim.js finish': /whoWouldLose\(/,
   'shell/devices/list.js removeDevice': /Its drafts and unsent messages are deleted[^]*mayDropUnsent\(/,

@@ -41,6 +41,10 @@ const server = createServer(async (request, response) => {
     return response.end(JSON.stringify(overview(Date.now() / 1000, ...running.map((id) => says(id, { dead, metrics })))))
   }
   if (request.url in traces) return response.end(JSON.stringify(traces[request.url]))
+  if (request.url === '/admin/team') return response.end(JSON.stringify({ team: { name: 'Acme' } }))
+  if (request.url.startsWith('/admin/users?')) {
+    return response.end(JSON.stringify([{ username: 'ann' }, { username: 'lukas', joined: false }]))
+  }
   if (request.url === '/admin/log') {
     return response.end(JSON.stringify([{ at: 1, level: 'warning', message: 'node-3: link lost', fields: {} }]))
   }
@@ -71,6 +75,11 @@ after(async () => {
   await browser?.close()
   server.closeAllConnections()
   server.close()
+})
+
+test('the overview begins with the last backup, and who has not joined', options, async () => {
+  await browser.see('.essentials [data-key="Last backup"]', 'None')
+  assert.equal(await browser.until(() => $('.essentials a')?.textContent), 'lukas')
 })
 
 test('a killed node is told, and that it is back', options, async () => {

@@ -74,7 +74,7 @@ export const redirectsOf = node => (hasTLS(node) ? { redirect: 'error' } : {})
 export class Nodes {
   /** @type {string[]} */
   #ordered = []
-  /** @type {string[] | null} The application's URLs get their order at first use, which is not during React's render. */
+  /** @type {string[] | null} The application's URLs get their order at first use, and not while React renders. */
   #given
   #current = 0
   #preferred = 0

@@ -9,17 +9,17 @@ export const canBeUnread = (message, chat) =>
   !message.deleted && (!message.mine || traitsOf(message, chat).isNewToSender)
 
 /** The first loaded message that the user has not read, or from which they have marked the chat as unread. */
-export const firstUnread = chat => chat.messages.find(each => each.seq >= (markedFrom(chat) ?? Infinity) ||
+export const firstUnread = chat => chat.messages.find(each => each.seq >= markedFrom(chat) ||
   (each.seq > chat.conversation.readSeq && canBeUnread(each, chat) && !traitsOf(each, chat).isQuiet))
 
 /** The seq up to which a chat looks read. */
-export const looksReadTo = chat => Math.min(chat.conversation.readSeq, (markedFrom(chat) ?? Infinity) - 1)
+export const looksReadTo = chat => Math.min(chat.conversation.readSeq, markedFrom(chat) - 1)
 
 /** Whether the unread messages may begin before those that are loaded. */
 export const hasEarlierUnread = chat =>
   chat.hasOlder && chat.timeline[0]?.seq > looksReadTo(chat) + 1 && firstUnread(chat) !== undefined
 
-const markedFrom = chat => chat.rootSeq ? null : chat.conversation.unreadFrom
+const markedFrom = chat => chat.conversation.unreadFrom ?? Infinity
 
 /** Tells the chat how far its messages were seen: on the screen, in a window that somebody uses. */
 export class ReadMark {

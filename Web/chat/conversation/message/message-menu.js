@@ -69,7 +69,7 @@ function entries(list, message, place) {
     copy, download,
     ...added(messageMenu.afterCopy),
     there && ['link', t('Copy link'), () => copyText(linkTo(message))],
-    there && role && !chat.rootSeq && !routeOf().isFixed &&
+    there && role && chat.id === message.conversationId && !routeOf().isFixed &&
       ['unread', t('Mark unread from here'), () => markUnread(message.conversationId, message.seq)],
     isWhole && message.mine && isText(message) && !hasFixedText(message) && chat.conversation.canSend &&
       ['edit', t('Edit'), edit],

@@ -16,6 +16,8 @@ export function reports() {
   part.hidden = true
   let loads = 0
   reload().catch(() => {})
+  // The page stays open beside the chat, in which the admin may delete the message.
+  const stop = roost.on('gone', () => !part.isConnected ? stop() : part.hidden || reload().catch(() => {}))
   return part
 
   async function reload() {

@@ -41,7 +41,7 @@ function chatState(state, rootSeq) {
   const messages = root && !hasOlder ? [root, ...state.messages] : state.messages
   // The root is read in the chat, and nothing is unread in a thread that the user does not follow.
   const readSeq = Math.max(state.readSeq, rootSeq)
-  const conversation = { ...state.conversation, readSeq: following ? readSeq : Infinity, unread }
+  const conversation = { ...state.conversation, readSeq: following ? readSeq : Infinity, unread, unreadFrom: null }
   // A thread without replies is read from the top of its root, however long that is.
   const isReadFromTop = messages.length === 1 && messages[0].seq === rootSeq
   return { ...state, readSeq, rootSeq, isReadFromTop, messages, timeline: messages, conversation }

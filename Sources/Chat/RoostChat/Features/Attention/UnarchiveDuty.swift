@@ -22,9 +22,9 @@ package struct UnarchiveDuty: Duty {
 
 extension PartitionState {
     /// Tells `UnarchiveDuty` if a message has come to a direct conversation that its recipient has archived.
-    func noteNews(from sender: UserID, at position: Int, stamp: Int64, into output: inout ApplyOutput) {
+    func noteNews(from sender: UserID, at position: Int, into output: inout ApplyOutput) {
         guard conversations[position].type == .direct,
-            let user = conversations[position].members.unmutedArchiver(other: sender, at: stamp)
+            let user = conversations[position].members.unmutedArchiver(other: sender, at: time)
         else { return }
         let id = conversations[position].id
         if !output.archivedWithNews.contains(where: { $0 == (id, user) }) { output.archivedWithNews.append((id, user)) }

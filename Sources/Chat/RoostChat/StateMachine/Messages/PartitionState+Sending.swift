@@ -180,7 +180,7 @@ extension PartitionState {
         let mark: UInt64 = command.readMark(at: seq, from: formerMark)
         if isMessage, command.importedTime == nil {
             noteSending(command, mark: mark, from: formerMark, at: position, into: &output)
-            noteNews(from: command.sender, at: position, stamp: stamp, into: &output)
+            noteNews(from: command.sender, at: position, into: &output)
         }
         let row = MessageRow(
             conversation: command.conversation, seq: seq, index: index, sentAt: sentAt, id: command.id,
