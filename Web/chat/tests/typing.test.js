@@ -119,7 +119,8 @@ describe('nothing that was typed is lost or sent twice', { skip, timeout: 600_00
       }, path, own.id)
       await failRequests('before')
       await page.click('dialog:last-of-type form:has([data-typed]) .primary')
-      await page.see('dialog:last-of-type [role=alert]:not(:empty)')
+      // A panel leaves the rest of the page in use, so its notes stand at the edge of the chat.
+      await page.see('dialog:last-of-type [role=alert]:not(:empty), #app:has(> dialog) ~ [role=alert]')
       const countKept = () => page.run(() => $$('[data-typed]').filter(({ value }) => value.includes('ж山')).length)
       assert.equal(await countKept(), count)
       await page.click('dialog:last-of-type > header button')
