@@ -17,12 +17,12 @@ private final class PushWorld: @unchecked Sendable {
     private(set) var taken: [String] = []
     var outcome: (Push) -> Push.Outcome = { _ in .sent }
 
-    init(seed: UInt64, planted: PlantedFaults = []) throws {
+    init(seed: UInt64, planted: PlantedFaults = [], groupName: String? = nil) throws {
         world = try World(seed: seed) {
             $0.planted = planted
             $0.limits.maxMembers = 2_000
         }
-        group = try world.conversation(.group, "ada", "bob")
+        group = try world.conversation(.group, "ada", "bob", name: groupName)
         bob = try world.user("bob")
         for id in world.cluster.nodeIDs { try serve(id) }
         for number in UInt16(0)..<4 {
@@ -166,7 +166,7 @@ extension CommandResult {
     }
 
     @Test func pushesAndNoticesFollowTheLevel() throws {
-        let push = try PushWorld(seed: 1)
+        let push = try PushWorld(seed: 1, groupName: "Team")
         var notices = 0
         try push.world.device("bob", "desk") {
             $0.features = ["notices"]

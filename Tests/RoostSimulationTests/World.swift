@@ -101,13 +101,13 @@ final class World {
     }
 
     /// The first of the names is the owner.
-    func conversation(_ type: ConversationType, _ names: String...) throws -> ConversationID {
+    func conversation(_ type: ConversationType, _ names: String..., name: String? = nil) throws -> ConversationID {
         let members = try names.map { try user($0) }
         let id = ConversationID(UUID128.version4(using: &generator))
         let result = propose(
             Command(
                 CreateConversationCommand(
-                    id: id, type: type, name: nil, creator: members[0], members: members.dropFirst().sorted())))
+                    id: id, type: type, name: name, creator: members[0], members: members.dropFirst().sorted())))
         guard case .conversation? = result else {
             Issue.record("seed \(seed): creating a conversation: \(String(describing: result))")
             return id

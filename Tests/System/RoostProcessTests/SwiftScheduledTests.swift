@@ -28,7 +28,9 @@ extension ProcessSuite {
         @Test func theBadgeFollowsBothLevelsAndOutlastsARestart() async throws {
             let (ida, joe) = try await (signIn("ida"), signIn("joe"))
             let user = try #require(joe.me?.id)
-            let group = try await ida.client.createConversation(type: .group, users: [user], token: ida.token()).id
+            let group = try await ida.client.createConversation(
+                type: .group, name: "Team", users: [user], token: ida.token()
+            ).id
             let (hers, his) = try await (ida.open(group), joe.open(group))
             try hers.send("plain")
             try hers.send("@joe", mentions: [user])

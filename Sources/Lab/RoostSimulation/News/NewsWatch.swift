@@ -94,10 +94,15 @@ final class NewsWatch: WorkloadWatch, @unchecked Sendable {
 
     private func sendProbe() {
         let id = ConversationID(.version4(using: &generator))
-        guard let sender = users.first, case .conversation? = cluster.propose(.group(id, of: users)),
+        let name: String? = random(0...2) == 0 ? nil : "probe"
+        guard let sender = users.first, case .conversation? = cluster.propose(.group(id, of: users, name: name)),
             case .sent(_, let seq, _, _)? = cluster.propose(.send(text(), to: id, from: sender, using: &generator))
         else { return }
-        let notified = users.dropFirst().filter { (cluster.read(AccountRead($0)) ?? nil)?.quiet.level == .all }
+        // A small group without a name notifies as a direct chat does, whatever the account's level is.
+        let isGroupChat = name == nil && users.count <= 9
+        let notified = users.dropFirst().filter {
+            isGroupChat || (cluster.read(AccountRead($0)) ?? nil)?.quiet.level == .all
+        }
         probe = (id, seq, Set(notified))
         // The wait gives a wrong notice time to arrive too.
         cluster.run(milliseconds: 2_000)

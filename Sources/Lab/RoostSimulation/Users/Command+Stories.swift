@@ -13,10 +13,10 @@ extension Command {
     }
 
     /// Returns a command that creates a group of these users. The first user is the owner.
-    static func group(_ id: ConversationID, of users: [UserID]) -> Command {
+    static func group(_ id: ConversationID, of users: [UserID], name: String? = nil) -> Command {
         Command(
             CreateConversationCommand(
-                id: id, type: .group, name: nil, creator: users[0], members: users.dropFirst().sorted()))
+                id: id, type: .group, name: name, creator: users[0], members: users.dropFirst().sorted()))
     }
 
     /// Returns a command that sends a message without any client session.
