@@ -8,7 +8,7 @@ export async function setUpTeam(url, adminURL) {
   const founder = new Actor(url, new Set(), { username: 'founder' })
   await operator.call('POST /admin/users', { username: 'founder', password: PASSWORD, role: 'admin' })
   await operator.call('POST /admin/team', { name: 'Acme', username: 'founder' })
-  await (await founder.logIn()).call('PUT /api/team', { registration: 'open' })
+  await (await founder.logIn()).call('PUT /api/team', { registration: 'open', members_erase: true })
   return (await operator.call('POST /admin/apikeys', { name: randomUUID(), scope: 'admin' })).key
 }
 

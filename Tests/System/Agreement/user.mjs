@@ -41,6 +41,8 @@ export class User {
 
   /** The messages that the node gives this user, oldest first. Undefined if they were never a member. */
   async history(id, filter = '') {
+    // Anybody can read an open group that shows its history, but only those who have joined it have settings.
+    if (!await this.call('GET', `/conversations/${id}/me`).catch(unlessStranger)) return undefined
     return (await this.call('GET', `/conversations/${id}/messages?size=100${filter}`).catch(unlessStranger))?.reverse()
   }
 

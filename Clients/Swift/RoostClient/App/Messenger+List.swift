@@ -87,6 +87,8 @@ extension Messenger {
     }
 
     private func refreshOnce(isFirst: Bool) async throws {
+        // What the session brings from here on is current, so the list need not reach it.
+        let known = Set(state.conversations.keys)
         let marks = await repeatThreadMarks()
         link.levelsAsked += 1
         let levelsAsked = link.levelsAsked
@@ -96,7 +98,7 @@ extension Messenger {
         askAboutThreads(in: Set(chats.keys))
         change { $0.effects.memberNews.formUnion($0.timelines.keys) }
         if let level = overview?.list?.notify { keepNotifyLevel(level, ofRequest: levelsAsked) }
-        try await refreshList(from: overview?.list)
+        try await refreshList(from: overview?.list, covering: known)
         change { $0.forget(marks) }
         if overview?.blocked == nil { try await loadBlocked() }
         // The list lacks the account's notification level while the user's partition on the server has no leader.
@@ -108,15 +110,18 @@ extension Messenger {
 
     /// Brings the stored list up to date. The list's new `state`, from which the next refresh asks for changes, is
     /// stored last, so that nothing is lost if the session ends early.
-    func refreshList() async throws(RoostError) { try await refreshList(from: nil) }
+    func refreshList() async throws(RoostError) {
+        try await refreshList(from: nil, covering: Set(state.conversations.keys))
+    }
 
     /// - Parameter first: the first page, if an overview has brought it.
-    private func refreshList(from first: Page?) async throws(RoostError) {
+    /// - Parameter known: the conversations that the device had before it asked.
+    private func refreshList(from first: Page?, covering known: Set<ConversationID>) async throws(RoostError) {
         let since = account.list?.state
         var listed: Listed
-        do { listed = try await loadPages(since: since, from: first) } catch {
+        do { listed = try await loadPages(since: since, covering: known, from: first) } catch {
             guard since != nil, error.status == 400 else { throw error }
-            listed = try await loadPages(since: nil)
+            listed = try await loadPages(since: nil, covering: known)
         }
         // The list has shown which of the user's read marks the nodes have. The remaining marks are sent again.
         for known in state.conversations.values where !known.hasLeft {
@@ -132,10 +137,12 @@ extension Messenger {
 
     /// Loads all changes since `since`, or else as much of the whole list as covers the conversations that this device
     /// knows.
-    private func loadPages(since: String?, from first: Page? = nil) async throws(RoostError) -> Listed {
+    private func loadPages(since: String?, covering known: Set<ConversationID>, from first: Page? = nil)
+        async throws(RoostError) -> Listed
+    {
         let isFirst = account.list == nil && link.cursor == nil
         var listed = Listed()
-        var unseen = Set(state.conversations.keys)
+        var unseen = known
         var page = try await loadPage(nil, since: since, isFurther: isFirst, given: first)
         let isWhole = !page.hasOnlyChanges(since: since)
         func hasLeft(_ id: ConversationID) -> Bool { state.conversations[id]?.hasLeft == true }
@@ -144,7 +151,7 @@ extension Messenger {
             unseen.subtract(page.conversations.map(\.id))
             listed.removed += (page.removed ?? []).filter { state.conversations[$0] != nil }
             if page.cursor == nil || isWhole && unseen.allSatisfy(hasLeft) { break }
-            if !isWhole, pages == Self.maxPages { return try await loadPages(since: nil) }
+            if !isWhole, pages == Self.maxPages { return try await loadPages(since: nil, covering: known) }
             page = try await loadPage(page.cursor, since: isWhole ? nil : since, isFurther: isFirst)
         }
         listed.cursor = isWhole ? page.cursor : link.cursor
