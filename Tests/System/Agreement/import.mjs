@@ -12,6 +12,7 @@ const LOST = {
   'devices, so nobody has a last seen, and what was delivered shows as sent': [
     'online', 'presence', 'lastSeen', 'last_seen', 'delivered_seq',
   ],
+  'marks as unread': ['unreadFrom', 'unread_from'],
   'reset links': ['resetLink', 'resetLinks', 'reset_link', 'reset_links'],
   'revisions, the number of messages and the changed_at of scheduled messages begin anew': [
     'revision', 'number', 'changedAt', 'changed_at',
