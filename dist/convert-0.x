@@ -1,9 +1,31 @@
 #!/usr/bin/env python3
-"""Turns the data of a stopped Roost 0.x cluster into a file for `roost import`: see docs/operating/upgrading.md.
+"""Turns the data of a stopped Roost 0.x cluster into a file for `roost import`. It does not change that data.
 
-    convert-0.x data/node-1 data/node-2 data/node-3 > all.jsonl
+1. Stop all nodes, and copy their whole data directories to one machine.
+2. Convert them all. The result contains password hashes, so keep it private:
 
-Give it the data directories of all nodes. It does not change them. The output contains password hashes.
+       (umask 077; convert-0.x data/node-1 data/node-2 data/node-3 > all.jsonl)
+
+3. Remove messages_per_second_device from cluster.json. messages_per_second_user and calls_per_second_user default
+   to 100 instead of 2,000 and 500, and tokens last 30 days instead of one.
+4. Move the old directories away, and start the new version on all machines.
+5. Run `roost import all.jsonl` before you let clients in.
+
+Accounts, passwords, conversations, memberships and messages are kept, with their ids and times. Devices, tokens, the
+names of direct conversations and origin_device_id are left out. Usernames that Roost refuses are replaced, which
+changes the user's id. The converter lists them, and warns if a lost node may have had the last messages.
+
+What a client of 0.x must change, besides the steps for later releases in docs/operating/upgrading.md:
+
+- Log in again, and drop stored messages and sync cursors. With start=all, all history comes again.
+- GET /api/conversations returns {conversations,next_cursor}, in pages of at most 100.
+- A conversation lists at most 100 members. Page through GET /api/conversations/{id}/members for the rest.
+- POST /api/conversations refuses unknown keys, and ignores the name of a direct conversation.
+- Changes take a seq too, so expect gaps. `number` counts messages.
+- A deleted message has null as its content. Ask for features=changes to learn of edits and deletions.
+- /api/sync ends when `more` is false.
+- GET /api/presence/{user_id} has one entry for another user, without device_id and node_id, once they have written.
+- With roost.v1, a refused WebSocket is opened, gets an error and is closed with a code.
 """
 
 import argparse
