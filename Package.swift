@@ -56,7 +56,7 @@ let systemPackage: Target.Dependency = .product(name: "SystemPackage", package: 
 let jwtKit: Target.Dependency = .product(name: "JWTKit", package: "jwt-kit")
 let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
 let memoryLogging: Target.Dependency = .product(name: "InMemoryLogging", package: "swift-log")
-/// Apple's platforms have no OpenSSL: see docs/internals/decisions/0035-openssl.md.
+/// Apple's platforms have no OpenSSL, so the SDK uses swift-nio-ssl there. `TLSHandler` says why Linux does not.
 let linuxTLS: Target.Dependency = .targetItem(name: "RoostTLS", condition: .when(platforms: [.linux]))
 let linuxSHA1: Target.Dependency = .targetItem(name: "COpenSSL", condition: .when(platforms: [.linux]))
 #if arch(x86_64)

@@ -19,7 +19,14 @@ const RETRY_MS = 2000
 const BOX = new CSSStyleSheet()
 BOX.replaceSync(':host { display: block; block-size: 560px; overflow: clip } :host([hidden]) { display: none }')
 
-/** `<roost-chat>`: a whole chat for any page. docs/guide/element.md describes its interface. */
+/**
+ * `<roost-chat>`: a whole chat for any page. docs/guide/element.md describes its interface.
+ *
+ * The chat is in a shadow root. An iframe would isolate it too, but browsers partition or block an iframe's storage,
+ * and would clip its menus and dialogs. All elements of a page share one client, because a device has one session.
+ * Styles and markup are loaded as data, so the page's Content Security Policy needs no exception for styles or Trusted
+ * Types. Names of custom elements are global, so ours begin with `roost-`.
+ */
 export class RoostChat extends HTMLElement {
   static observedAttributes = ['conversation', 'with', 'theme']
   /** @type {Set<RoostChat>} Those in the page. */

@@ -9,6 +9,7 @@ internal import Synchronization
 ///
 /// Any node answers any call; where one can't be reached, the next of the list is asked. Close it with `shutdown()`.
 public final class RoostClient: Sendable {
+    /// The most nodes that the client learns from the cluster. Further ones are not used.
     static let maxLearnt = 256
 
     /// Those that it was given, then those that sessions with `learnsNodes` were told of.

@@ -16,7 +16,8 @@ final class DiskQueue: Sendable {
         var isHung: Bool { ticks >= maxTicks }
     }
 
-    /// The disk counts as hung if no operation ends for this many ticks, which are a second each.
+    /// The disk counts as hung if no operation ends for this many ticks, which are a second each. While a write hangs,
+    /// uploads get 503. While a read hangs, downloads come from other nodes.
     static let maxTicks: Int = 10
     static let hung: Disk.Failure = .failed("the disk hangs")
 

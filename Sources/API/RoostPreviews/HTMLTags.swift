@@ -1,6 +1,9 @@
 /// Iterates over the opening tags of a page, by the rules of HTML's tokenizer. It builds no tree and never backtracks,
-/// so it takes linear time for any input. docs/internals/decisions/0052-link-previews.md explains why Roost uses no
-/// library for parsing HTML.
+/// so it takes linear time for any input.
+///
+/// No library for parsing HTML fits. Debian's Gumbo 0.10.1 ends the process on
+/// `<table><svg><select><title><select><td>`, and its time grows with the square of the nesting. Debian's libxml2 would
+/// bring a second ICU of 35 MB into the packages.
 struct HTMLTags: IteratorProtocol, Sequence {
     struct Tag {
         /// The tag's name, in lower case.

@@ -6,6 +6,9 @@
 ///
 /// Clients choose some of these ids, so the function has a secret, as `Hasher` does. Its values therefore differ in
 /// each process, and no decision may depend on them. Use `StableHash` where they must be the same everywhere.
+///
+/// The function is not cryptographic, and relies on clients never seeing its values or a table's order. `_rawHashValue`
+/// is a public but undocumented part of `Hashable`. If Swift drops it, this type must go.
 package enum TableHash {
     /// Three words that are derived from the random secret which the Swift runtime draws when the process starts.
     private static let secret: (UInt64, UInt64, UInt64) = (secretWord(0), secretWord(1), secretWord(2) | 1)

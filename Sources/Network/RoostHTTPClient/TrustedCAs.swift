@@ -6,6 +6,7 @@ package import RoostTLS
 
 /// The certificate authorities (CAs) that a client trusts: those of the system, and those that are added.
 package struct TrustedCAs: Sendable {
+    /// The size of the largest file of CAs. A larger one is refused.
     private static let maxFileBytes = 4 << 20
     /// The paths of the system's own CAs. They need not be added, because they are trusted anyway, and are read when
     /// they are first needed.

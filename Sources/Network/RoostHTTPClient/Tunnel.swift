@@ -8,6 +8,7 @@ final class Tunnel: ChannelInboundHandler {
         let status: Int
     }
 
+    /// The longest response of a proxy to `CONNECT`, in bytes. A longer one makes the request fail.
     private static let maxHeadBytes = 16_384
 
     /// The promise that the tunnel opens. It is nil once the proxy has responded.

@@ -17,6 +17,7 @@ final class AnonymousPace: Sendable {
 
     /// Enough to load the web client and sign in, about once a minute.
     private static let newcomer = RateLimit(perSecond: 4, atOnce: 256)
+    /// The most connections and requests of one address that may wait. Beyond that, the connection is closed.
     private static let waitingPerAddress = 1_024
 
     /// Refunded once the connection shows a credential, so that users who reconnect together are not held up.

@@ -6,6 +6,8 @@ package import RoostSystem
 
 /// A port's connection limits.
 package struct ConnectionLimits: Sendable {
+    /// The most open connections. When the port is full, the connection that has waited longest for its client is
+    /// closed. If there is none, the new one gets 503.
     package var total: Int
     /// Open connections per address. 0: no limit.
     package var perAddress = 0
@@ -16,6 +18,10 @@ package struct ConnectionLimits: Sendable {
     /// Whether these three hold on loopback, where a proxy makes all connections.
     package var includesLoopback = false
     /// Whether the clients of an untrusted proxy on loopback are limited by the addresses that it names.
+    ///
+    /// Loopback is exempt from the limits by address, so without this every stranger behind such a proxy would be
+    /// exempt too. A local program gains nothing by forging the header. Audit lines and the counts of wrong passwords
+    /// keep the proxy's address, because there a forged one would blame somebody else, or buy more guesses.
     package var limitsLocalProxyClients = false
     /// TLS handshakes allowed just to send a refusal, both at once and per second.
     var refusals = 64

@@ -135,6 +135,7 @@ private struct ConnectionSetup: Sendable {
     private func addHandlers(
         to channel: any Channel, from address: ClientAddress, _ service: any HTTPService, _ gate: ConnectionGate?
     ) throws {
+        // A request whose head exceeds these limits gets 400, or its connection is closed.
         var decoding = NIOHTTPDecoderLimitConfiguration()
         decoding.maxHeaderFieldSize = 32_768
         decoding.maxHeaderListSize = 32_768

@@ -5,13 +5,17 @@ internal import RoostSystem
 internal import RoostTLS
 
 /// TLS for the client and admin ports: versions 1.2 and 1.3, forward-secret AEAD ciphers, no client certificates.
+///
+/// Handshakes run on threads of low priority. Those between nodes stay on the event loop, where clients cannot delay
+/// them.
 package final class ListenerTLS: Sendable {
     private struct Loaded {
         var context: TLSContext
         var leaf: LeafCertificate
     }
 
-    /// About a second of work.
+    /// The most handshakes that may wait for a thread, which is about a second of work. Further clients get the alert
+    /// `internal_error`.
     private static let maxWaitingHandshakes = 1_024
 
     private let handshakes: HandshakeQueue

@@ -3,6 +3,9 @@ package import NIOHTTP1
 internal import RoostHTTPClient
 
 /// Proxies in front of the client port whose `X-Forwarded-For` is trusted.
+///
+/// The limits on connections count only those connections of a proxy that ask for an upgrade. A proxy shares the others
+/// between clients, or opens one for each request, so that loading the web chat would look like a flood.
 package struct TrustedProxies: Sendable {
     private var networks: [IPNetwork] = []
 

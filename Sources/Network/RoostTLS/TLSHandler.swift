@@ -6,6 +6,11 @@ internal import NIOTLS
 ///
 /// A flush goes straight to the socket, so the channel's `isWritable` stays accurate. Only data that is written before
 /// the end of the handshake waits in the handler.
+///
+/// The handler uses the system's OpenSSL, which is linked dynamically and so gets security fixes without a new build of
+/// Roost. `swift-nio-ssl` performs handshakes on the event loop and keeps its buffers, so an idle session would take a
+/// third more memory, and five times as much once it has carried 100 kB each way. OpenSSL's state still takes most of
+/// an idle session's memory. Extracting the keys would free it, but would need a record layer of our own.
 package final class TLSHandler: ChannelDuplexHandler {
     package typealias InboundIn = ByteBuffer
     package typealias InboundOut = ByteBuffer

@@ -8,6 +8,7 @@ enum TLSRecord {
     static let maxOverhead = 29
     private static let headerBytes = 5
     private static let maxBody = maxContent + 2_048
+    /// The largest ClientHello, in bytes. A larger one closes the connection.
     private static let maxHello = 16_384
     private static let types: ClosedRange<UInt8> = 20...23
     private static let alert: UInt8 = 21

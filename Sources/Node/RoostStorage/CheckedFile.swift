@@ -2,10 +2,15 @@ import GRDB
 import GRDBSQLite
 
 /// Sits between a connection and its database: adds a `PageChecksum` to each page that is written, and verifies it when
-/// the page is read (docs/internals/decisions/0024-page-checksums.md). It also clears each `PageGap`.
+/// the page is read. It also clears each `PageGap`.
 ///
 /// In memory and in the write-ahead log the checksum is zero, which stands for "none". So commits pay nothing, and a
 /// checkpoint by another program, such as the `sqlite3` shell, leaves no wrong checksums behind.
+///
+/// The rows' own checksums are not enough, because one flipped bit in a page's structure can hide rows without SQLite
+/// noticing. `PRAGMA quick_check` would either come too late or read everything. SQLite's `cksumvfs` is not in the
+/// system's library, and would make a node refetch all its data for one damaged message. Our checksum leaves out the
+/// bodies of log rows, which are repaired individually.
 enum CheckedFile {
     private typealias File = UnsafeMutablePointer<sqlite3_file>
 

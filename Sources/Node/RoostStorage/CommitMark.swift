@@ -4,11 +4,16 @@ internal import RoostCore
 import Synchronization
 
 /// `roost.mark`, a file beside the database that records its store id and last slot. A database that has not reached
-/// that slot was truncated or replaced by an older copy (docs/internals/decisions/0010-commit-mark.md).
+/// that slot was truncated or replaced by an older copy.
 ///
 /// The mark is written after each commit, so it is never ahead of the database. It is synced once a second: it survives
 /// a crash of the process, and lags by a second after a power cut, or more on a slow disk. Errors are ignored, because
 /// a stale mark only detects less.
+///
+/// SQLite opens such a database without complaint, and no leader would notice a lost vote. Syncing the mark with each
+/// commit would double the commit's cost. If the mark is missing or damaged, the database is trusted. The mark cannot
+/// detect an old copy of the whole directory, or the loss of the last second before a power cut on a disk that fakes
+/// syncs.
 final class CommitMark: Sendable {
     struct Value: Sendable, Equatable {
         var store: StoreID

@@ -1,5 +1,5 @@
 /// Decides how soon one commit may follow another, so that the messages of a busy node share disk syncs
-/// (docs/internals/decisions/0059-messages-share-their-work.md). Times are monotonic, in nanoseconds.
+/// (docs/internals/decisions/0049-the-cost-of-a-message.md). Times are monotonic, in nanoseconds.
 ///
 /// A quiet node does not wait between commits. Neither does a node with a single sender, whom waiting would only slow
 /// down.

@@ -3,7 +3,7 @@ import NIOCore
 internal import RoostChat
 internal import RoostCore
 
-/// Writes `log`, `log_index` and `commits` (docs/internals/decisions/0023-log-in-order-of-arrival.md).
+/// Writes `log`, `log_index` and `commits`.
 ///
 /// Entries of all partitions go to the end of `log`, so that most commits change one page. They enter `log_index` later,
 /// many at a time. Readers rely on three rules:
@@ -13,6 +13,11 @@ internal import RoostCore
 /// 3. A partition's unindexed rows continue its indexed ones or its base, in order and without a gap.
 ///
 /// After a failed transaction, discard the writer and make a new one.
+///
+/// The layout has a price: a partition's entries are scattered, so filling a replica may read one page per entry. But a
+/// log that was sorted by partition would write a page for each partition in a commit. With one row per commit, a
+/// flipped bit would destroy many entries. A staging table would write every body twice, and separate log files could
+/// not share a transaction with the tables.
 final class LogWriter: @unchecked Sendable {
     // @unchecked: it is used only with `SQLiteStore.logWriter` locked.
     private struct Unindexed {

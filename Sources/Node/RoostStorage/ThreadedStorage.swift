@@ -20,9 +20,12 @@ package final class ThreadedStorage: Storage {
         /// Most writes and bytes in one transaction.
         package var maxBatchWrites = 1000
         package var maxBatchBytes = 8 << 20
-        /// Writes with log entries are refused above these limits, other writes above twice as much.
+        /// Writes with log entries are refused above these limits, other writes above twice as much. The partition's
+        /// leader then steps down, and the writes are tried again after a second.
         package var maxQueuedWrites = 100_000
         package var maxQueuedBytes = 64 << 20
+        /// The most reads of users that may wait. The node's own reads have a queue of twice that size. Further reads
+        /// fail as `unavailable`.
         package var maxQueuedReads = 10_000
         /// How long an urgent write waits for more before its transaction begins.
         package var gatherMicroseconds = 0

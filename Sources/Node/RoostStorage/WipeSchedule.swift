@@ -6,6 +6,8 @@ internal import RoostChat
 /// A wipe begins one period after a commit, by restarting the log. For another period, new commits overwrite the old
 /// frames at no extra cost. Only the frames that are left then are overwritten with zeros. So what a commit has deleted
 /// is gone after two periods. Times are monotonic, in nanoseconds.
+///
+/// Writing zeros at once would double the bytes, and truncating the log would lose its padding (see `WriteAheadLog`).
 struct WipeSchedule: Sendable {
     private let period: UInt64
     private let pause: UInt64

@@ -7,8 +7,16 @@ import Synchronization
 /// Runs after each commit, before it is reported as done.
 ///
 /// The write-ahead log is padded with synced zeros ahead of its contents. A commit's sync then never changes the file's
-/// size or blocks, which is when ext4 can report success on a failing disk
-/// (docs/internals/decisions/0015-room-in-the-write-ahead-log.md).
+/// size or blocks, which is when ext4 can report success on a failing disk.
+///
+/// When ext4 detects damage and goes read-only, `fdatasync` on a growing file may succeed although its last blocks are
+/// gone after `e2fsck` (Linux up to at least 6.18). New blocks are flagged as unwritten, and a failure to clear that
+/// flag is not reported. `fallocate` would not help, because it creates such blocks too.
+///
+/// When a file must grow anyway, the node tests the file system after the sync by creating and removing a file. Testing
+/// after every commit would cost a journal commit each time. At startup the log is checkpointed and synced, because
+/// after a failed sync it may exist only in the page cache. It is removed at shutdown, since SQLite would apply it to a
+/// restored database.
 final class WriteAheadLog: Sendable {
     /// The minimum padding after a commit.
     private static let room: sqlite3_int64 = 1 << 20

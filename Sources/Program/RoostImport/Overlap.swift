@@ -7,6 +7,15 @@ package import RoostModel
 /// Only Slack gives a message the same id in every export. Two iPhones may date a WhatsApp message a second apart, and
 /// Telegram numbers a message differently for each account. Such messages are recognised by their sender, time and
 /// text.
+///
+/// The import compares before it writes, because the cluster would recognise a repeated id only after writing it to the
+/// log. If the export lacks a stored message, but has another with the same sender and time, the two are mistaken for
+/// one. A stored message never moves into a thread or becomes a poll, because storage records a reply's thread only
+/// when the reply is sent.
+///
+/// A conversation takes no message that is older than its last event, so an import makes no event that is later than
+/// its export. An edit after the export's last message is dated at its chat's last message. An older export that is
+/// imported later can therefore replace that edit's text.
 package struct Overlap {
     /// Whether the export's chat is the stored conversation. It is needed when the chat's id does not settle that.
     package enum Verdict: Comparable { case other, doubtful, same }

@@ -3,6 +3,9 @@ package import RoostModel
 
 /// Finds the messages of an earlier import that an export refers to but does not contain: the originals of the export's
 /// replies, and the messages that the export shows as deleted.
+///
+/// Such a message is found only by its id, and only where every export gives it the same one: in Slack, and in
+/// Telegram's supergroups and channels. A reply without a link is better than one with the wrong original.
 package struct References {
     struct Stored {
         var seq: UInt64

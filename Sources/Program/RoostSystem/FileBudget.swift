@@ -15,7 +15,9 @@ package struct FileBudget: Sendable {
         return FileBudget(limit: isKnown ? Int(clamping: limit.rlim_cur) : .max)
     }
 
+    /// The most connections from clients that the open files allow. `ConnectionGate` decides what happens beyond it.
     package var clientConnections: Int { limit - min(512, limit / 2) }
+    /// The most connections to the admin port.
     package var adminConnections: Int { min(1_024, limit / 16) }
     /// The most connections to the peer port in each of the two stages of a handshake.
     package var peerHandshakes: Int { limit / 16 }

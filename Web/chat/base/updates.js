@@ -1,8 +1,12 @@
 import { roost } from './roost.js'
 import { FILES, HERE, keep, onDevice, own } from './storage.js'
 
-// The page starts from its copy, so it asks whether there is a newer version, and moves to that at a quiet moment. See
-// docs/internals/decisions/0066-the-chat-opens-from-the-device.md.
+// The page starts from its copy, so it asks whether there is a newer version, and moves to that at a quiet moment.
+// Web/build says how the page's files are versioned.
+//
+// The service worker answers with its copy of the page. Browsers run service workers only with TLS or on localhost, so
+// elsewhere the page itself takes a round trip. Whatever a reload would lose holds the reload up, by cancelling
+// `beforeunload` or `roost-update`.
 
 /** A visible page is quiet when nobody has touched it for this long. */
 const QUIET_AFTER_MS = 60_000

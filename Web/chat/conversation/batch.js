@@ -6,7 +6,10 @@ import { t } from '../base/language.js'
  * @typedef {{ message: Message, error: any }} Failure
  */
 
-/** How often one message is tried while a node says that the requests come too fast. */
+/**
+ * How often one message is tried while a node says that the requests come too fast. After that, it and the remaining
+ * messages are reported as failed.
+ */
 const MAX_TRIES = 5
 const MAX_PAUSE_MS = 5000
 

@@ -44,7 +44,7 @@ export async function devices({ account, http }) {
   }))
 }
 
-/** The names of all devices have to fit into the user's `meta`. */
+/** The names of all devices have to fit into the user's `meta`. A name with more characters is `invalid_field`. */
 const MAX_NAME = 40
 
 /** @param {any} meta @param {string} id @returns {string | null} */

@@ -14,7 +14,9 @@ struct Saver {
 
 /// Handles the user's operations, such as messages, edits and reactions. Each is shown, stored and sent, in this order.
 extension Messenger {
+    /// The most operations that may wait in the outbox. Further ones fail with `overloaded`.
     private static let maxPending = 1_024
+    /// The most bytes of files that may wait in the outbox. Further ones fail with `overloaded`.
     private static let maxFileBytes = 256 << 20
 
     /// Checks an operation and queues it.

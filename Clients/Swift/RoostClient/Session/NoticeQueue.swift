@@ -1,6 +1,7 @@
 /// Holds a session's notices for their reader. When it is full, the oldest notice is dropped, and the reader gets
 /// `SessionNotice.noticesDropped` after the gap.
 struct NoticeQueue: Sendable {
+    /// The most notices that are kept for a slow reader. The oldest are dropped, and `noticesDropped` says so.
     static let capacity: Int = 64
 
     let stream: AsyncStream<SessionNotice>

@@ -10,6 +10,7 @@ internal import RoostProtocol
 /// set up for one company with `roost team setup`, or the operator allows such a list.
 struct PeopleListRoute: FeaturePart {
     private static let defaultPage: UInt32 = 50
+    /// The most people on one page.
     private static let maxPage: UInt32 = 100
 
     let services: Services

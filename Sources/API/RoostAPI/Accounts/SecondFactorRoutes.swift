@@ -7,7 +7,7 @@ internal import RoostNode
 internal import RoostProtocol
 
 /// The routes at `/api/me/totp`, with which a user adds, replaces and removes their second factor (codes from an
-/// authenticator app). The design is in docs/internals/decisions/0068-a-second-factor.md.
+/// authenticator app). `UseCodeCommand` explains how a code is judged.
 struct SecondFactorRoutes: FeaturePart {
     private static let noFactor = Problem.conflict("the account has no second factor")
     private static let notBegun = Problem.conflict("no factor is waiting for its first code: POST /api/me/totp first")

@@ -12,6 +12,10 @@ internal import RoostSystem
 /// Signs and verifies access tokens: JWTs following RFC 8725, HS256 only, with the cluster's signing keys.
 ///
 /// It is no actor, so that a call's token is verified on whichever thread the call runs.
+///
+/// Tokens are read with Roost's JSON scanner and checked with swift-crypto's HMAC. They have one algorithm and a fixed
+/// set of claims, for which a JWT library is several times slower. Every request verifies its token anew, so no cache
+/// has to follow keys or time.
 package final class TokenAuthority: Sendable {
     static let issuer = "roost"
     /// Bytes.

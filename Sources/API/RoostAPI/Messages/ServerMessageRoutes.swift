@@ -11,7 +11,7 @@ struct ServerMessageRoutes: FeaturePart {
     private static let maxTargets = 100
 
     let services: Services
-    /// Calls of one key that run at once.
+    /// Limits the requests of one API key that run at once, and those that wait. Further ones get 429.
     let turns = CallGate(atOnce: 64, share: 1_024)
 
     func add(to table: RouteTable) {

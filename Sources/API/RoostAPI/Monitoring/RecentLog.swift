@@ -7,6 +7,7 @@ internal import RoostSystem
 
 /// The latest notices, warnings and errors of a node, so that the dashboard can show what happened before it was opened.
 package struct RecentLog: LogHandler {
+    /// The most log lines that are kept for the dashboard. Beyond that, the oldest is dropped.
     static let maxLines = 200
     private static let maxTextBytes = 512
 

@@ -9,6 +9,9 @@ internal import RoostNode
 ///
 /// Only the last occurrence of each mistake is kept, in memory. After a restart, the next request reveals the mistake
 /// again.
+///
+/// A node never suggests trusting an address on another machine, because anybody can send `X-Forwarded-For`. Anybody
+/// can also raise the warning about dropped upgrades, so it is never an error.
 package final class ProxyWatch: Sendable {
     /// What recent requests have shown.
     package struct Observations: Equatable, Sendable {

@@ -13,7 +13,8 @@ package struct ClientAPI: HTTPService {
     /// The path of `client_url`. A proxy may pass it on or take it off.
     private let base: Substring
 
-    /// The memory budget for all bodies and responses, as a multiple of the largest body.
+    /// The memory budget for all bodies and responses, as a multiple of the largest body. One caller can take at most
+    /// half of what the others leave free, and gets 429 beyond that.
     private static let largestAtOnce = 256
 
     package init(_ routes: [Route], _ services: Services, web: WebSource) {

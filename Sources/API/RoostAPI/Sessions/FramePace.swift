@@ -4,7 +4,8 @@ internal import RoostCore
 /// Limits how fast a user's sockets are read, because even useless frames cost time. Nothing is refused: reading just
 /// pauses.
 struct FramePace: Sendable {
-    /// Allows for acknowledging other people's messages.
+    /// The frames that a user may send for each message of their rate limit. It allows for acknowledging other people's
+    /// messages.
     private static let framesPerMessage = 40
     /// This many bytes count as one more frame.
     private let bytesPerFrame: Int

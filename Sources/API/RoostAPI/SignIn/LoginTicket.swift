@@ -7,8 +7,16 @@ internal import RoostSystem
 
 /// The state of one login by the authorization code flow (OpenID Connect Core 1.0, section 3.1) with PKCE (RFC 7636).
 /// The browser's tab holds the ticket in encrypted form, so any node can finish the login, and no other browser can.
+///
+/// Strangers can begin logins, so this state must not go into a log. The node runs the protocol, because browsers hash
+/// only on pages with TLS, and the client's secret must stay at the nodes. The return address is the page itself, so a
+/// login must end in the tab where it began. The chat then gets a token that cannot be renewed, or somebody who has
+/// left the company would stay in for ever.
+///
+/// Roost does not remember used codes, and relies on the provider to take each once, as RFC 6749 demands. All issuers
+/// share a return address. If two of them do not send `iss` (RFC 9207), a hostile one could obtain the other's codes.
 package struct LoginTicket: Codable, Equatable, Sendable {
-    /// The time in seconds that a user has to sign in at the provider.
+    /// The time in seconds that a user has to sign in at the provider. A later return is refused.
     static let lifetime: Int64 = 1_800
 
     /// The name that the identity provider has in `auth.issuers`.

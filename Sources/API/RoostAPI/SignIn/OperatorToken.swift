@@ -2,6 +2,8 @@ package import RoostNode
 
 /// The token that gives an operator access to the admin port after a login at an identity provider. The operator holds
 /// it in encrypted form. It needs no stored account, so it works even when the cluster has lost its majority.
+///
+/// A single token cannot be revoked, except by removing the entry of the configuration that admitted its operator.
 package struct OperatorToken: Codable, Equatable, Sendable {
     /// How long a token is valid, in seconds.
     package static let lifetime: Int64 = 8 * 3_600

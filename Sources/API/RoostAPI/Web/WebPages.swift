@@ -7,8 +7,9 @@ struct WebPages: Sendable {
     /// Maps path prefixes to folders of the repository or of a Debian package. The first match wins.
     private let folders: [(path: String, folder: String)]
     private let headers: HTTPHeaders
-    /// The folder of the web chat's version, such as `v/0123456789ab/`. Browsers may cache its files forever: see
-    /// docs/internals/decisions/0066-the-chat-opens-from-the-device.md.
+    /// The folder of the web chat's version, such as `v/0123456789ab/`. Browsers may cache its files forever. A node
+    /// serves only its own version, so that a page that stays open during an upgrade never mixes two. Web/build has the
+    /// design.
     private var versionPrefix: String?
 
     /// The web client and its SDK. The policy allows other hosts, because the client also uses other nodes.

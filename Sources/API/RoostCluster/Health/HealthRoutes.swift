@@ -15,7 +15,8 @@ struct HealthRoutes: FeaturePart {
     private static let milliseconds = 500
     /// So long an overview serves everybody. Well below the 500 ms between a dashboard's calls, so that each gets news.
     private static let lifetimeNanoseconds: UInt64 = 250_000_000
-    /// For all nodes together. Each node's share fits easily in a peer frame.
+    /// The most bytes of the status of all nodes together. Each node's share fits easily in a peer frame. A node whose
+    /// status is larger leaves out its longest parts.
     private static let maxStatusBytes = 8 << 20
 
     let services: Services

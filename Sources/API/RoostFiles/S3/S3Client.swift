@@ -18,6 +18,7 @@ struct S3Request {
     var maxResponseBytes = 256 << 10
     /// The timeout of one attempt. No further attempt is begun once twice this time has passed.
     var timeoutSeconds = 60
+    /// The most attempts at one request. After that, the client gets 503, or its download breaks off.
     var attempts = 7
 }
 

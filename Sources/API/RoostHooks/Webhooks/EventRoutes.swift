@@ -11,11 +11,13 @@ internal import RoostProtocol
 struct EventRoutes: FeaturePart {
     private static let maxWaitSeconds = 60
     private static let pollInterval = Duration.milliseconds(200)
+    /// A page ends once it has about this many bytes. The rest is on the next page.
     private static let maxAnswerBytes = 1 << 20
     private static let badCursor = Problem.invalid("after must be \"now\", or a next_cursor from this cluster")
 
     let services: Services
-    /// Calls under way, by API key.
+    /// The requests that are under way, by API key. One key can take at most half of what the others leave free, and
+    /// gets 429 beyond that.
     private let calls = NIOLockedValueBox(SharedBudget<String>(32))
 
     private struct Page {

@@ -6,6 +6,10 @@ internal import RoostNode
 internal import Synchronization
 
 /// Posts notifications to Apple's push service (APNs), in its production or its sandbox environment.
+///
+/// APNs and FCM are built in, or every team with a phone app would have to run a relay. A cluster serves one app per
+/// vendor. Both services report a wrong setting much like a dead token, so a subscription ends only on an error that no
+/// wrong setting can cause.
 final class APNsClient: Sendable {
     struct Request {
         var token: String

@@ -21,6 +21,7 @@ final class HTTP2Connection: ChannelInboundHandler {
         var response = OutboundResponse(status: 0)
     }
 
+    /// The largest body of a response. After a larger one, the connection is replaced.
     private static let maxResponseBytes = 16_384
     /// The time between pings. They keep a NAT from forgetting the connection, and reveal a connection that is dead.
     private static let pingInterval = TimeAmount.seconds(60)

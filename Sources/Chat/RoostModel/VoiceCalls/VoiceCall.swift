@@ -1,5 +1,5 @@
 /// A voice or video call between two users ("call" in this file), from its first ring until shortly after its end.
-/// Times are microseconds since 1970. See docs/internals/decisions/0055-calls.md.
+/// Times are microseconds since 1970.
 package struct VoiceCall: Sendable, Equatable {
     /// Identifies a call. Clients choose the ids of calls, so an id is unique only within its conversation.
     package struct Key: Sendable, Hashable {

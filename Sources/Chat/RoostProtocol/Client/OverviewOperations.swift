@@ -3,6 +3,7 @@ package import RoostModel
 /// Asks for all that a returning device needs besides its messages: the user's account, their blocks, what has changed
 /// in their list of conversations, and some profiles. The response is one `overview` frame.
 package struct ClientOverview: ClientOperation, Sendable, Equatable {
+    /// The most profiles that an overview may ask for. A frame with more gets `invalid_field`.
     package static let maxPeople: Int = 100
 
     package var id: MessageID?

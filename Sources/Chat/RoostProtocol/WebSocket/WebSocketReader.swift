@@ -3,6 +3,11 @@ internal import RoostModel
 
 /// Reads frames (RFC 6455, section 5): checks them before their payload is buffered, unmasks, puts fragments
 /// together, and says with which code the connection must end where a rule is broken. Pure.
+///
+/// Roost has its own reader because NIO leaves it to the application to check masking, reserved bits, opcodes and
+/// UTF-8. NIO's WebSocket upgrade and Hummingbird's server also use `NIOAsyncChannel`, which costs more per message
+/// than a plain handler, and closing a listening one can crash the process
+/// (https://github.com/apple/swift-nio/issues/2637).
 package struct WebSocketReader: Sendable {
     package enum Event: Sendable, Equatable {
         /// A whole text message, valid UTF-8.

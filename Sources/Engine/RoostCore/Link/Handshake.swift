@@ -1,4 +1,11 @@
 /// The two connections between a pair of nodes: bulk data never delays a probe.
+///
+/// On a single connection, probes and heartbeats would wait behind megabytes in the kernel's send buffer, where no
+/// priority queue helps, and a busy node would look dead. UDP probes would need their own port, and could succeed while
+/// the TCP connection is broken.
+///
+/// The lanes close together, so a probe tests both. Frames whose order matters, such as a stream and the frame that
+/// opens it, must use the same lane. A full send queue closes the whole link, so it never leaves a gap in a stream.
 package enum PeerLane: UInt8, Sendable, Hashable, CaseIterable, WireTag {
     /// SWIM, presence, votes, heartbeats: small and urgent.
     case control = 0

@@ -19,7 +19,8 @@ package struct PresenceLimits: Sendable, Equatable {
     package var freshSends: UInt8 = 4
     /// Changes in one delta, and entries in one chunk of a snapshot: about 40 kB.
     package var changesPerMessage = 512
-    /// Changes the owner keeps, tombstones among them. 8,192: some minutes of coming and going on a busy node, 1 MB.
+    /// The most changes that the owner keeps, tombstones among them. They cover some minutes on a busy node, and take 1
+    /// MB. A node that is further behind gets a snapshot.
     package var keptChanges = 8_192
     /// Devices whose last time online is remembered.
     package var lastOnline = 32_768

@@ -6,7 +6,8 @@ package struct PresenceWatchLimits: Sendable, Equatable {
     package var debounce: UInt64 = 3_000_000_000
     /// How many recently disconnected users are remembered, watched or not.
     package var gone = 65_536
-    /// Pairs of a session and a user it watches, of the whole node: some 100 MB.
+    /// The most pairs of a session and a user whom it watches, on the whole node. They take some 100 MB. Further
+    /// subscriptions get `rate_limited`.
     package var subscriptions = 1_000_000
     /// How long a last-seen time is cached. Hiding it takes effect within this time.
     package var seenLifetime: UInt64 = 1_000_000_000

@@ -1,6 +1,7 @@
 /// The base of a compacted Raft log, which is the last entry that compaction has removed. The log begins after it.
 package struct RaftBase: Sendable, Equatable, WireRecord, BinaryCodable {
-    /// The most terms that a base remembers. When there are more, the oldest are dropped.
+    /// The most terms that a base remembers. When there are more, the oldest are dropped, and a second history from
+    /// before then may go unnoticed.
     package static let maxTerms: Int = 1_024
 
     /// The index of that entry, or 0 if the log is not compacted.

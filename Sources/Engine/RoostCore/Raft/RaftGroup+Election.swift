@@ -1,6 +1,17 @@
 internal import NIOCore
 
 /// Elections: PreVote (Ongaro 2014, 9.6), votes (3.4), transfer (3.10).
+///
+/// These rules keep elections short when a machine is slow or barely runs:
+/// - An election may outlast its timeout. A vote counts until its term ends, and a candidate begins no new term while
+///   its last one is not on disk. Otherwise slow disks could never elect anybody.
+/// - Only the pre-vote protects a leader from its voters. A candidate that has passed it gets an answer even if the
+///   leader has been heard again, because its new term deposes that leader anyway.
+/// - A pre-vote stays open for one heartbeat, or one more frame from a leader that barely runs would cost a whole
+///   timeout.
+/// - A voter that refuses a candidate with a shorter log soon campaigns itself.
+/// - A leader that stood still checks its quorum before it sends anything, because a last heartbeat would put off the
+///   election.
 extension RaftGroup {
     mutating func drawElectionTimeout() {
         electionTimeout = options.electionTimeout + generator.next() % max(1, options.electionTimeout)

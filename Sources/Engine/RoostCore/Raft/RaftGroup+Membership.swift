@@ -3,7 +3,11 @@ internal import NIOCore
 /// Membership, one peer at a time (Ongaro 2014, 4.1 and 4.2): a configuration is in force once it is in the log.
 ///
 /// A configuration that cannot commit can never be changed again. So before the voters change, the leader appends an
-/// empty entry, and a majority of the new voters must confirm it in good time.
+/// empty entry, and a majority of the new voters must confirm it in good time. A replica that fails between this
+/// *trial* and the change can still stop a partition that is left with two voters.
+///
+/// A learner that seems to have lost its disk gets no tombstone. Its confirmations never counted, and a leader with
+/// stale information could otherwise ban a new disk. At worst the learner is added twice.
 extension RaftGroup {
     struct Trial: Sendable {
         var voters: [RaftPeer]

@@ -1,13 +1,21 @@
 package import NIOCore
 
-/// Lets the node that requests a read gather the proof of leadership itself, in parallel with the read. See
-/// docs/internals/decisions/0047-the-asker-gathers-the-proof.md.
+/// Lets the node that requests a read gather the proof of leadership itself, in parallel with the read.
 ///
 /// A leader's result is current if no later leader was elected before the read began. That is so if a majority of the
 /// voters were each still in the leader's term at some moment after the read began. The order of those moments does not
 /// matter. So the leader returns its result at once, with a `claim` about a second voter, the *witness*. The requesting
 /// node accepts the result if that voter's `testimony` `confirms` the claim. Neither a claim nor a testimony changes
 /// the group, so an idle, hibernating group is not woken.
+///
+/// Leaders hold no leases, and for a list that asks many partitions, a round of heartbeats in each would cost more than
+/// the results. Heartbeats remain the proof wherever the leader and one witness are no majority. The claim holds in
+/// these cases too:
+/// - A witness that was wiped has another identity.
+/// - A witness that restarted and lost an unsynced term has not voted in that term, because a vote is synced first.
+/// - Voters change one at a time, so the majorities of successive configurations overlap.
+/// - In a handover, the successor needs a vote from the leader or the witness, which raises their term.
+/// - A witness with another history does not accept a rival as its leader, and gives no testimony once it is set aside.
 extension RaftGroup {
     /// Returns what the voter on `node` must testify to prove that a result as of `commitIndex` is current. Returns nil
     /// if that voter and the leader are not a majority, or if `commitIndex` may be behind that of an earlier leader.

@@ -4,6 +4,9 @@
 ///
 /// Version 8 marks a restored cluster, which begins as a *rehearsal*: it may be a trial beside the cluster that it was
 /// copied from. Version 7 marks a recovered cluster, or one that was restored before Roost 2.0.
+///
+/// A successor keeps the last 32 bits of its predecessor's id, by which a backup's `--keep` tells the cluster's own
+/// past from a stranger's backups.
 package enum ClusterLineage {
     /// A successor keeps these bits of its predecessor's id, unless it was made before Roost 2.0.
     private static let inheritedBits: UInt64 = 0xffff_ffff

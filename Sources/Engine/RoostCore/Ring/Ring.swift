@@ -117,7 +117,7 @@ extension RingMember: WireValue {
 }
 
 extension Ring {
-    /// The most members that a ring has, not counting removed ones.
+    /// The most members that a ring has, not counting removed ones. Further nodes are refused.
     package static let maxMembers = 128
     /// The most removed members that are remembered. Beyond this number, the oldest are forgotten.
     package static let maxRemoved = 192

@@ -57,7 +57,8 @@ package struct ClusterConfig: Sendable, Equatable {
         package var maxSessionOpensPerSecond = 0
         /// Unacknowledged messages per session.
         package var window = 256
-        /// Unanswered sends of one session; every 4 KiB of content counts as one more. Above it the socket is not read.
+        /// Unanswered sends of one session; every 4 KiB of content counts as one more. Above it the socket is not read,
+        /// and at twice as many, sends are `rate_limited`.
         package var maxPendingSends = 256
         /// Users whom one session may watch.
         package var maxPresenceSubscriptions = 512

@@ -25,6 +25,7 @@ package final class NodeContext: Sendable {
     /// Ends the process unless it is called on that executor.
     let checkIsOnCore: @Sendable () -> Void
     package let counters = NodeCounters()
+    /// The most message ids that the Bloom filters of all partitions hold together. Other ids are looked up on disk.
     let filterBudget = MessageFilter.Budget(ids: 8_000_000)
     /// Microseconds to subtract from the wall clock. 0 unless the peers' clocks show that it is wrong.
     let clockCorrection = Atomic<Int64>(0)

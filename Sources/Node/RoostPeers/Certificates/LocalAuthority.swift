@@ -4,6 +4,11 @@ internal import RoostNode
 internal import RoostSystem
 
 /// A CA in a directory of this machine: `ca.pem` and `ca.key`.
+///
+/// Nodes on one machine use it to manage their own certificates. It lies in the common parent of their data
+/// directories, so it survives the loss of one, and anyone who can read it could read the data too. Clusters with
+/// neighbouring data directories therefore share a CA, and their names and ids keep them apart. A missing CA is not
+/// recreated while a node has a certificate from it.
 package struct LocalAuthority: Sendable {
     /// A certificate with fewer days left is renewed, or causes a warning if this node cannot renew it.
     package static let renewalDays = 30

@@ -11,6 +11,10 @@ internal import X509
 package import struct RoostCertificates.CertificateError
 
 /// TLS between nodes: 1.3, with a certificate of the cluster's CA at both ends, whose name is the node's id.
+///
+/// TLS is the default, because an unauthenticated peer port is safe only in a private network, and a node never falls
+/// back to plain text. Certificates name ids because addresses change. A node cannot connect if its clock shows a time
+/// more than a day before a certificate was created, or after it expires.
 package final class PeerTLS: Sendable {
     private struct Loaded {
         var context: TLSContext

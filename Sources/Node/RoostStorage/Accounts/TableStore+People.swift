@@ -25,7 +25,8 @@ extension SearchKey {
 }
 
 extension TableStore {
-    /// The most people who have blocked the viewer that one page skips in a partition.
+    /// The most people who have blocked the viewer that one page skips in a partition. The page lacks those behind
+    /// them.
     private static var maxBlockersPassed: Int { 2_000 }
 
     package func people(partition: PartitionID, for viewer: UserID, after: PeoplePlace?, limit: Int)

@@ -2,12 +2,22 @@ import GRDB
 package import RoostChat
 package import RoostCore
 
-/// The repair of a damaged partition that has no other copy
-/// (docs/internals/decisions/0042-the-only-copy-is-salvaged.md). Rows with one flipped bit are corrected, and rows with
+/// The repair of a damaged partition that has no other copy. Rows with one flipped bit are corrected, and rows with
 /// more damage are given up. A reader thread plans the repair while the replica is stopped, and the writer thread
 /// carries it out in one transaction.
+///
+/// Failing only the commands that need a damaged row would not work, because applying an entry cannot fail, and no
+/// snapshot can be made of that row. A replica with other voters is never salvaged, even while they are down, because
+/// their copies are intact.
+///
+/// Rows with the same CRC-32C differ in at least four bits, so the checksum says which bit was flipped, and never
+/// mistakes two for one. Random damage to 100 bytes looks like one flipped bit once in five million times. All tables
+/// are read whole, because a damaged key moves its row. Rows are given up only once nothing is left to correct, and
+/// only if the log cannot rebuild the tables. Afterwards the log's base moves past its end, in a new term, so that
+/// every other replica must start from a snapshot.
 struct Salvage: SalvagePlan {
-    /// The most table rows, and also the most log entries, that one salvage deals with.
+    /// The most table rows, and also the most log entries, that one salvage deals with. Damage that remains after
+    /// `Salvager.maxAttempts` salvages waits for another replica.
     private static let limit: Int = 10_000
 
     private let partition: PartitionID

@@ -76,7 +76,7 @@ enum SearchKey {
 
 extension SQLiteStore {
     /// The most rows of `names` that one lookup reads. A word that everybody has, such as the domain of their e-mail
-    /// addresses, takes a row for each name of each person.
+    /// addresses, takes a row for each name of each person. A more exact search finds the rest.
     private static let maxNamesRead = 20_000
 
     package func users(

@@ -26,7 +26,9 @@ struct OpenSnapshots {
         func givesWay(at now: Int64) -> Bool { isClosed || abs(now - usedAt) > 20_000_000 }
     }
 
+    /// The most snapshots that are open at once. A further reader has to ask again, unless an idle snapshot gives way.
     private static let maxOpen = 4
+    /// After a full disk, no snapshot opens for this many microseconds, or until there is room.
     private static let pauseWithoutRoom: Int64 = 30_000_000
     /// The disk's free space must grow by this many bytes to count as room that somebody has made. Smaller changes
     /// happen by themselves.

@@ -52,7 +52,8 @@ struct ReplyRows: StoredExtension {
         ThreadFollow.table.name: "a member's read mark and their choice to follow a thread",
         ThreadSighting.table.name: "the note of which replies a member has seen in a thread",
     ]
-    /// The most replies that `countEver`, `uncounted` and the search for a last message examine.
+    /// The most replies that `countEver`, `uncounted` and the search for a last message examine. Older replies that are
+    /// also in the main line count as unread, and the search falls back to the main line's last message.
     static let maxCounted: Int = 10_000
 
     let db: Database

@@ -5,6 +5,10 @@ package import RoostModel
 ///
 /// A move takes effect between the messages and edits around it, so that nobody receives what follows their departure.
 /// The cluster's members are changed at that moment. New members are added last, so their moves are collected.
+///
+/// An export brings back a former member only if it shows a return that is not older than the conversation's last
+/// event, and so not older than a removal in Roost. If somebody who has left is added again in Roost with the whole
+/// history, the same export removes them again.
 package struct MemberMoves: Sendable {
     package struct Move: Sendable {
         package var user: UserID

@@ -5,6 +5,14 @@ internal import RoostSystem
 
 /// The file in a node's data directory with the node's own token for its admin port. Whoever can read the file can read
 /// the database beside it too, so the token gives them nothing new.
+///
+/// The port needs a token on loopback too, because other users and services of the machine reach it there. A Unix
+/// socket would need none, but neither a browser nor Prometheus can use one. The token is valid only for a request from
+/// loopback that no proxy has forwarded, so a copy that leaks opens nothing from elsewhere. It survives restarts, so
+/// that an open dashboard keeps working. To replace it, delete the file and restart the node.
+///
+/// A command checks who listens on the port only when it starts, and a browser does not check at all. So a program that
+/// takes the port while the node restarts can get the token.
 package struct AdminTokenFile {
     package static let name: String = DataDirectory.adminToken
     private static let tokenBytes: Int = 32

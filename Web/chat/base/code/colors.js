@@ -8,6 +8,7 @@ import { grammarOf } from './languages.js'
 export const styles = 'base/code/code.css'
 
 const SCRIPT = new URL('base/code/worker.js', FILES)
+/** If colouring a block takes longer than this, Prism's worker is ended, and the block stays plain. */
 const PATIENCE_MS = 3000
 /** The code after this many characters stays plain. */
 const MAX_LENGTH = 50_000

@@ -13,8 +13,11 @@ import { FILLER, TAB } from './lexer.js'
  * @typedef {{ names: string[], entities: Record<string, string> }} Context who is mentioned, and what entities mean
  */
 
+/** A text whose elements are nested deeper than this is shown as it was written. */
 const MAX_DEPTH = 40
+/** A text with more elements than this is shown as it was written. */
 const MAX_SPANS = 20_000
+/** The addresses that a link may have. For any other, or a longer one, only the label is shown. */
 const SAFE_ADDRESS = /^(?:https?:\/\/|mailto:)\P{Cc}{1,4096}$/iu
 /** @type {Record<string, string>} */
 const STYLES = { strong: 'bold', em: 'italic', del: 'struck' }

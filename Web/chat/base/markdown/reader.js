@@ -1,8 +1,12 @@
 import { nextMessage, startWorker, trusted } from '../start-worker.js'
 import { FILES } from '../storage.js'
 
-/** A long answer takes the parser some milliseconds. A text that takes longer goes to a second worker. */
+/**
+ * A long answer takes the parser some milliseconds. A text that takes longer goes to a second worker. After
+ * `PATIENCE_MS` that worker is ended, and the text is shown as it was written.
+ */
 const [FIRST_PATIENCE_MS, PATIENCE_MS] = [150, 3000]
+/** The most different named entities that are decoded in one text. Further ones stay as they are written. */
 const MAX_ENTITIES = 200
 const SCRIPT = new URL('base/markdown/worker.js', FILES)
 

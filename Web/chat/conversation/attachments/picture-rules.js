@@ -11,6 +11,7 @@ import { hasLapsed } from '../gone.js'
  * @property {Source | null} source the message that it was downloaded for, or null for an avatar
  */
 
+/** The most bytes and pictures that a device keeps. Beyond either limit, the least recently used are dropped. */
 export const MAX_STORED_BYTES = 200e6
 export const MAX_STORED_PICTURES = 2000
 

@@ -11,7 +11,10 @@ import { fitting, keyOf } from './entries.js'
  * @property {import('/client.js').ScheduledMessage[]} scheduled
  */
 
-/** The most characters that the originals take, and the most that the scheduled messages take. */
+/**
+ * The most characters that the originals take, and the most that the scheduled messages take. The oldest originals and
+ * the messages that are due last are left out, and need a connection.
+ */
 const MAX_CHARACTERS = 2_000_000
 
 /** @param {string} userId @returns {Promise<Stored | undefined>} */

@@ -17,6 +17,7 @@ export const styles = 'features/previews/previews.css'
 const PAUSE_MS = 500
 /** Nodes keep a picture that no message has only for a while, so an older preview is asked for again. */
 const FRESH_MS = 3_600_000
+/** The most fetched previews that are remembered. Beyond that, the oldest is dropped. */
 const MAX_ANSWERS = 50
 
 /** @type {WeakMap<Place, DraftPreview>} */

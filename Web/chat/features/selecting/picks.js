@@ -1,5 +1,6 @@
 /** @typedef {import('/client.js').Message} Message */
 
+/** The most messages that can be selected. A note tells the user who tries to select more. */
 export const MAX_PICKS = 100
 
 /**

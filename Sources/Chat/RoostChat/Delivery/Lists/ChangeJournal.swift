@@ -48,7 +48,7 @@ final class ChangeJournal {
         var marks: UInt64 = 0
     }
 
-    /// The most terms that are remembered.
+    /// The most terms that are remembered. A client whose `state` is from an older term gets the whole list.
     private static let maxTerms: Int = 64
 
     /// The most keys in one generation. When `young` is full, it replaces `old`.

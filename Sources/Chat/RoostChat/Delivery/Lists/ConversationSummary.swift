@@ -5,7 +5,7 @@ internal import RoostModel
 /// tables. The leader keeps the summary with the cached conversation. It holds only facts that do not change as time
 /// passes.
 struct ConversationSummary: Sendable, Equatable {
-    /// The size of the largest message that a summary keeps.
+    /// The size of the largest message that a summary keeps. A larger one is read from the database.
     private static let maxBytes: Int = 2_048
 
     /// The seq of the last event that the summary covers. The summary is valid only while this is the conversation's

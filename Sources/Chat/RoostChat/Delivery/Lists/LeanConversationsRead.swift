@@ -4,7 +4,7 @@ internal import RoostProtocol
 
 /// Reads several conversations as lean rows for a user's list. The lean row of a named group has no members but the
 /// viewer, and has a single receipt for the viewer's last message instead. See
-/// docs/internals/decisions/0065-lean-answers.md.
+/// docs/internals/decisions/0046-lists-tell-changes.md.
 package struct LeanConversationsRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var read: ConversationsRead
     package init(_ read: ConversationsRead) { self.read = read }

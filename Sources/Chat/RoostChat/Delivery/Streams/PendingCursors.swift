@@ -30,6 +30,7 @@ package struct PendingCursors: Sendable {
     /// caused too much loading lately.
     package typealias Load = (ConversationID, UserID) -> Bool
 
+    /// The most cursors and read marks that may wait. Further ones are dropped.
     private static let maxCursors = 100_000
     /// The most cursors in one log entry, or in one frame.
     private static let cursorsTogether = 2_000

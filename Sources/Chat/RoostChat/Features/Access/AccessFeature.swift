@@ -1,5 +1,12 @@
 /// Registers the commands, reads and tables that decide who gets into a group or channel, and who may write there:
 /// invites, the directory of open groups, bans, silences and slow mode.
+///
+/// These rules are stored with the conversation and checked when an entry is applied, so they hold exactly, on any node
+/// and despite failures. Anybody can join an open group, so writing in one makes nobody a contact. If it becomes
+/// private, its members become contacts only by writing again.
+///
+/// Invites to sign up are in partition 0. A use is recorded with its user before the account is created, so a retry
+/// does not count twice. Revoked ones are kept while there is room, so that a repeated import cannot revive them.
 enum AccessFeature: Feature {
     static let commands: [any StoredCommand.Type] = [
         ChangeInvitesCommand.self, JoinCommand.self, UseSignUpInviteCommand.self, RestrictCommand.self,

@@ -8,7 +8,7 @@ package import RoostModel
 /// account is. If the node that handles the sign-up then fails, the leader's `NewcomerDuty` adds the user to the
 /// groups.
 package struct Newcomer: Sendable, Equatable, StoredCommand, WireRecord, BinaryCodable {
-    /// The most newcomers that a partition holds.
+    /// The most newcomers that a partition holds. Further sign-ups get 503.
     static let capacity: Int = 10_000
 
     package struct Key: Sendable, Hashable, Comparable, WireRecord {

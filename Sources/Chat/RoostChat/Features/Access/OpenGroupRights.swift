@@ -4,7 +4,12 @@ internal import RoostModel
 
 /// What a user may do in open groups besides what their membership allows. That depends on their account, which a
 /// conversation's partition cannot see. So the node that has the user's request adds the rights to its command or read,
-/// and the partition decides whether the group is open. See docs/internals/decisions/0086-open-groups.md.
+/// and the partition decides whether the group is open.
+///
+/// The rights thus end in the same log entry that makes the group private. A session's change of a message is first
+/// proposed without rights, and again with them only if it is refused. So ordinary messages cost nothing more, and
+/// exactly the uses of an admin's right are audited. A reader who has not joined leaves no state, and is told of no
+/// change.
 package enum OpenGroupRights: UInt8, Sendable, WireTag {
     /// Only the user's membership counts.
     case membership = 0

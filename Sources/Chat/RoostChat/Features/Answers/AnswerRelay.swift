@@ -8,6 +8,12 @@ import RoostProtocol
 ///
 /// Any piece may be lost on its way, so the leader reports once a second how long each text is, and whoever has less
 /// asks for the rest. Times are in nanoseconds.
+///
+/// As edits, hundreds of pieces would each be a log entry with the whole text so far. So the log gets only two entries:
+/// an empty message and the final edit. Between them, a row in `open_answers` tells any leader that the message is
+/// unfinished. A new leader recovers the text from the sender's `AnswerOutbox`. If both the sender and the leader die,
+/// the message ends interrupted and empty, although readers saw text. Webhooks and push see the message at the position
+/// of its final edit, so it delays no others.
 struct AnswerRelay: Sendable {
     private struct Draft: Sendable {
         var text = ""
@@ -33,7 +39,7 @@ struct AnswerRelay: Sendable {
     /// How long the leader waits before it asks for missing text again. An interruption is repeated after ten times as
     /// long.
     private static let retryInterval: UInt64 = 500_000_000
-    /// The most bytes that all texts may take together.
+    /// The most bytes that all texts may take together. Further pieces are `rate_limited`.
     private static let maxBytes = 16 << 20
 
     private var drafts: [AnswerID: Draft] = [:]

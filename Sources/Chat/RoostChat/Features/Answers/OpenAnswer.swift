@@ -15,7 +15,7 @@ package struct AnswerID: Sendable, Hashable, Comparable {
 
 /// A streamed answer that has not ended. Its row tells a new leader from which sender to expect more pieces.
 package struct OpenAnswer: Sendable, Hashable {
-    /// The most unfinished streamed answers in one partition.
+    /// The most unfinished streamed answers in one partition. Further ones are `rate_limited`.
     fileprivate static let limit = 1_024
     /// The most unfinished streamed answers of one sender in one partition.
     fileprivate static let limitOfUser = 512

@@ -4,7 +4,7 @@ package import RoostModel
 /// Registers what is needed for messages that stay above their sender's read mark. Sending a message usually moves the
 /// sender's read mark up to it. That does not happen if the sender has not seen everything before the message: they
 /// wrote it offline or scheduled it, an agent sent it, or it records a voice call. See
-/// docs/internals/decisions/0064-what-was-done-offline.md.
+/// docs/internals/decisions/0057-late-changes.md.
 enum AboveMarkFeature: Feature {
     static let tables: [CheckedTable] = [AboveMarkRow.table]
     static let extensions: [any MessageExtension.Type] = [AboveMarkExtension.self]

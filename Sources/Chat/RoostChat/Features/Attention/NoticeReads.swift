@@ -53,6 +53,8 @@ package struct NotifyPreferencesRead: Sendable, Equatable, DeclaredRead, WireRec
 
 /// The messages that one open session has received, and that may notify its user.
 package struct NoticeRequest: Sendable, Equatable, WireRecord {
+    /// The most messages of one conversation that wait for their notices in one session. Beyond that, the oldest gets
+    /// no notice. Mentions and replies are dropped last.
     private static let maxCandidates: Int = 32
 
     package let user: UserID

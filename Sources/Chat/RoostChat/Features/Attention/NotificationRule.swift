@@ -2,7 +2,7 @@ package import RoostCore
 package import RoostModel
 
 /// Decides whether a message notifies one member. Both push notifications and the notices that open sessions get follow
-/// this rule. See docs/internals/decisions/0070-notices.md.
+/// this rule. See docs/internals/decisions/0058-the-node-tells.md.
 struct NotificationRule {
     var member: Attention.Member
     /// The time until which the member has muted the conversation, in microseconds since 1970.

@@ -8,8 +8,11 @@ enum DeletionFeature: Feature {
 }
 
 /// Removes all members of a group, and clears its history for everybody who was ever in it. Its messages may be too
-/// many to erase in one log entry, so the leader's `GroupErasureDuty` erases them afterwards. See
-/// docs/internals/decisions/0069-deleting-a-group.md.
+/// many to erase in one log entry, so the leader's `GroupErasureDuty` erases them afterwards.
+///
+/// Clients that know nothing of deletion already obey a removal and `cleared_to`. A ban on everybody marks the group as
+/// deleted, so that not even an operator can add a member. Ids, times and memberships stay, and the group's id cannot
+/// be used again.
 package struct DeleteGroupCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var conversation: ConversationID
     package var actor: UserID

@@ -9,6 +9,10 @@ enum IncomingHooksFeature: Feature {
 
 /// An incoming webhook, which lets a bot account post into a group. The bot is not a member, so it reads nothing and
 /// has no receipts. This is both a row and the command that creates it.
+///
+/// Alerting tools keep their credentials in places that leak, so the hook's credential is no token that other routes
+/// can parse. It names its partition, and only its hash is stored. Each request asks that partition's leader, so
+/// revoking a hook takes effect at once.
 package struct IncomingHook: Sendable, Equatable, StoredCommand, WireRecord {
     package static let maxOfConversation: Int = 25
     private static let maxOfPartition: Int = 2_000

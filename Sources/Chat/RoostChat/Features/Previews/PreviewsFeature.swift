@@ -3,7 +3,15 @@ public import RoostCore
 package import RoostModel
 internal import RoostProtocol
 
-/// Lets a message carry the preview of a link in its text. See docs/internals/decisions/0052-link-previews.md.
+/// Lets a message carry the preview of a link in its text.
+///
+/// The sender asks a node for the preview while composing, and sends it as part of the message. If readers fetched the
+/// page, the site would learn when a message is read. If a node fetched it after the send, the message would wait or
+/// change. Nodes keep no record of what they have fetched, so a sender can forge a title or a picture, and the server
+/// only derives `site` from `url`.
+///
+/// The picture is an upload of the sender, and counts against their allowance even if it is never sent. A send drops a
+/// picture that is gone, and a repeated send is compared without it.
 enum PreviewsFeature: Feature, MessageExtension {
     static let extensions: [any MessageExtension.Type] = [Self.self]
     static var values: [any (ExtensionValue & WireValue).Type] { [LinkPreview.self] }

@@ -2,6 +2,11 @@ package import RoostModel
 internal import RoostProtocol
 
 /// When a device is sent a push notification for a conversation, and when not. Times are in microseconds.
+///
+/// A push mark does not record the badge, so a change that leaves no event or read mark, such as archiving, is not
+/// corrected before the next push. If a node dies before it has recorded a push, and the message is then deleted, its
+/// notification stays. Every correction is a `push.read` with a `reason`, because apps may fail on a type that they do
+/// not know.
 package struct PushRules: Sendable {
     /// A connected device has this long to acknowledge a message.
     package static let delay: Int64 = 1_500_000

@@ -4,6 +4,7 @@ internal import RoostModel
 /// The pushes that a node has under way, and the devices whose service is failing. Users choose their endpoints, so a
 /// slow or dead one must hold up nobody else. Times are in nanoseconds.
 package struct PushWindow: Sendable {
+    /// The most pushes that a node has under way, in total and for one user. Further ones wait.
     package static let capacity = 2_048
     package static let capacityPerUser = 16
     private static let second: UInt64 = 1_000_000_000

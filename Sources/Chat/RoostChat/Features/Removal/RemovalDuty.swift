@@ -16,6 +16,7 @@ package struct RemovalDuty: Duty {
         var isRunning: Bool { pass?.isDone == false }
     }
 
+    /// The most removals on which the leader works at once. The others wait.
     private static let concurrentPasses: Int = 8
 
     private let settlingMilliseconds: Int

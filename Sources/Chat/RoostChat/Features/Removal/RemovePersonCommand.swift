@@ -14,7 +14,7 @@ package struct RemovePersonCommand: Sendable, Equatable, StoredCommand, WireReco
         case finish = 3
     }
 
-    /// The most removals that may be unfinished in one partition.
+    /// The most removals that may be unfinished in one partition. Further ones get `limit_exceeded`.
     private static let maxUnfinished: Int = 10_000
     /// The most admins who are recorded as having asked for one removal.
     private static let maxAdmins: Int = 100

@@ -20,6 +20,9 @@ package struct GroupMembership: Sendable, Equatable, WireRecord {
 
 /// Makes the commands that give a group a new owner when the team's admins remove a member or make them a guest. Those
 /// admins never inherit a private group, because its owner can turn on the history and read it.
+///
+/// Two admins who act together can still give one of them a private group that they are in. A group in which only
+/// guests are left needs an operator, because an admin who could add somebody could add their own second account.
 package struct Succession: Sendable {
     private let user: UserID
     private let conversation: ConversationID

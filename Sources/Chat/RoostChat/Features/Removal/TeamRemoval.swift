@@ -1,7 +1,7 @@
 package import RoostCore
 internal import RoostModel
 
-/// Takes somebody out of the team. See docs/internals/decisions/0074-removing-a-person.md.
+/// Takes somebody out of the team.
 enum RemovalFeature: Feature {
     static let commands: [any StoredCommand.Type] = [
         RemovePersonCommand.self, NameOwnerCommand.self, ReadmitCommand.self,
@@ -32,6 +32,11 @@ enum RemovalFeature: Feature {
 /// Records how somebody was removed from the team. Their account keeps this record until it is enabled or deleted.
 /// While the removal is unfinished, the record is also a row in the account's partition, which tells the leader's
 /// `RemovalDuty` to carry it out.
+///
+/// Disabling alone cannot take away what a person holds, because it is a pause that an admin can undo. The account
+/// keeps the record so that a restored or recovered cluster repeats the removal. Enabling the account is refused until
+/// the last pass has ended, or that pass could take the default groups away again. A partition without a leader holds
+/// up the removal in the partitions after it, but the account is disabled from the first entry on.
 package struct TeamRemoval: Sendable, Hashable, WireRecord, BinaryCodable {
     package var user: UserID
     package var keepsHooks: Bool

@@ -13,6 +13,10 @@ package protocol RetentionHolder: Sendable {
 /// A conversation's *floor* is the seq up to which the content of its messages is removed. A visit raises the floors
 /// over old messages that all devices of their readers have acknowledged. It also forgets the ids of messages that were
 /// removed long enough ago.
+///
+/// A conversation keeps two messages without content: the newest, which records the last seq, and the last one whose id
+/// was forgotten, which tells webhooks that they have missed messages. A connected device that never acknowledges holds
+/// back the floor.
 package struct RetentionDuty: Duty {
     package enum Answer: Sendable {
         case survey(RetentionSurvey)

@@ -7,6 +7,8 @@ internal import RoostModel
 /// after the visit cannot be old before `retention` has passed, so a send need not update the schedule.
 ///
 /// Times are in microseconds. A new schedule has a single stretch, which its first visits divide.
+///
+/// An index by age would slow down every send. Instead, a new leader reads all its conversations once.
 struct RetentionSchedule: Sendable {
     struct Visit: Sendable {
         var stretch: Stretch

@@ -2,7 +2,15 @@ package import RoostCore
 package import RoostModel
 
 /// Lets users schedule messages. A scheduled message is stored as a row until it is due. The leader's `ScheduleDuty`
-/// then sends it, which deletes the row. See docs/internals/decisions/0071-scheduled-messages.md.
+/// then sends it, which deletes the row.
+///
+/// The row is in the conversation's partition, and the send names the row's version. So one log orders every race
+/// between sending, changing and deleting, and the message comes exactly once. The log refuses a new row whose id a
+/// message has, because a delayed request may arrive that late.
+///
+/// A row names the cluster's id, because a restore or a recovery changes that id and may bring back a row that was
+/// sent. The leader lets such a row fail if it is due, and otherwise writes the new id into it. Imported rows name no
+/// id, and are treated alike.
 enum ScheduledFeature: Feature {
     static let commands: [any StoredCommand.Type] = [
         ScheduleCommand.self, UnscheduleCommand.self, SettleScheduledCommand.self,

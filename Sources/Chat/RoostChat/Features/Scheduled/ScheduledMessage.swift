@@ -27,7 +27,7 @@ package struct ScheduledMessage: Sendable, Equatable, WireRecord, BinaryCodable 
     package static let maxOfUser: Int = 100
     /// The most bytes that one user's scheduled messages take in a partition, whose replicas keep them all in memory.
     package static let maxBytesOfUser: Int = 256 << 10
-    /// The most bytes that all scheduled messages take in a partition.
+    /// The most bytes that all scheduled messages take in a partition. Further ones get `limit_exceeded`.
     package static let maxBytes: Int = 8 << 20
 
     /// The send to propose when the message is due. It has already passed the checks that a node makes before it

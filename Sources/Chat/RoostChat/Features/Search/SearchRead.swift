@@ -103,6 +103,7 @@ package struct SearchRead: Sendable, Equatable, DeclaredRead, WireRecord {
         }
     }
 
+    /// The most hits that one partition returns.
     private static let maxFound = 100
     /// The most bytes of text that a search indexes before it runs, so that it finds the newest messages.
     private static let indexedFirst = 128 << 10

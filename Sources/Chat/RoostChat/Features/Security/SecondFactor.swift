@@ -66,6 +66,10 @@ struct WrongTries: Sendable, Equatable, WireRecord {
 
 /// Records a try at an account's second factor, and decides it. Every try is a log entry, whether its code is right or
 /// not, so neither more nodes nor parallel requests give more guesses.
+///
+/// The node compares the code, and the account's partition refuses a time step that was used. After five wrong codes it
+/// refuses every try that comes too soon, right or wrong. So whoever knows the password gets about 100 guesses a day,
+/// and can delay the owner's sign-in until the password is changed.
 package struct UseCodeCommand: Sendable, Equatable, StoredCommand, WireRecord {
     package var user: UserID
     /// The time step to which the code belongs, or 0 if it matches none.

@@ -10,6 +10,12 @@ enum SignOnFeature: Feature {
 
 /// Leads from a user of an identity provider, named `issuer:subject`, to an account with another name. The link is
 /// valid only while that account names the same identity in its `SignOn`.
+///
+/// Links exist because a user's id is derived from their username and is in every message, so an account cannot be
+/// renamed or merged. As both halves must agree, a failure between the two writes lets nobody in, and a restore needs
+/// no repair. Linking disables the identity's own account, and a sign-in looks for a link only if that account is
+/// missing or disabled. Readmitting a deleted user is a link to a new account, because others rely on the old one's
+/// erasure.
 package struct IdentityLink: Sendable, Equatable, StoredCommand, WireRecord {
     /// The most links that a partition holds.
     static let capacity: Int = 10_000

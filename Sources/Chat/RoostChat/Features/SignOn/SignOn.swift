@@ -1,7 +1,7 @@
 package import RoostCore
 internal import RoostModel
 
-/// What an account remembers of its user's identity provider. See docs/internals/decisions/0060-linked-accounts.md.
+/// What an account remembers of its user's identity provider.
 package struct SignOn: Sendable, Equatable, WireRecord {
     /// The provider's user who signs in to this account, as `issuer:subject`, if an operator has linked one to it.
     package var linkedTo: String?

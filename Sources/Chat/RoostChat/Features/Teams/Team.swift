@@ -1,7 +1,15 @@
 package import RoostCore
 internal import RoostModel
 
-/// Lets admins run a cluster from the chat. See docs/internals/decisions/0067-teams.md.
+/// Lets admins run a cluster from the chat.
+///
+/// The team exists only after `roost team setup`, so the admins of a product that embeds Roost gain no power. Admins
+/// are no operators, and act as themselves. An invite or a default group keeps its *sponsor*, whose rights are checked
+/// at each use, so disabling or demoting somebody need not find their invites. A route is closed to guests unless it is
+/// declared `.userOrGuest`.
+///
+/// Two admins can step down at once, in different partitions. Each request looks again afterwards, and undoes its
+/// change if no admin is left. If its node dies just then, an operator has to name an admin.
 enum TeamsFeature: Feature {
     static let commands: [any StoredCommand.Type] = [SetUpTeamCommand.self, ChangeTeamCommand.self]
     static let reads: [any DeclaredRead.Type] = [

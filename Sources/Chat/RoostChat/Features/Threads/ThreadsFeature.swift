@@ -3,7 +3,14 @@ package import RoostModel
 internal import RoostProtocol
 
 /// Lets users reply in threads. Replies are ordinary messages in their conversation's log. The tables say which thread
-/// each is in, and who follows each thread. See docs/internals/decisions/0051-threads.md.
+/// each is in, and who follows each thread.
+///
+/// So order, delivery, cursors and retention need no special code, but every device gets every reply. A reply's entry
+/// names the root and who follows because of it, so applying needs no lookup. A conversation can have any number of
+/// threads, so followers and marks are not kept in memory, and counts are made when they are read.
+///
+/// An app that shows replies among the messages never marks a thread, so its plain `read` covers the threads as well.
+/// Otherwise they would stay in the badge.
 enum ThreadsFeature: Feature {
     static let commands: [any StoredCommand.Type] = [
         MarkThreadsCommand.self, FollowThreadCommand.self, ImportFollowsCommand.self,

@@ -3,6 +3,10 @@ package import RoostModel
 /// A node's copy of all voice calls in the cluster, with when it last heard from their devices. Every node keeps one,
 /// so a new leader knows at once which device has fallen silent. Times are in nanoseconds on the node's clock, unless
 /// noted.
+///
+/// The copy also lets a node ring a device that has just connected, check a signal, and tell that somebody is busy. Two
+/// people who call a third within a few milliseconds therefore both ring. Copying every call to every node suits
+/// thousands of simultaneous calls. Beyond that, news would have to go only to the nodes of the two users.
 package struct KnownCalls: Sendable {
     /// A call that nobody has accepted is missed after this time.
     package static let ringingSeconds: Int = 45

@@ -2,7 +2,15 @@ package import RoostCore
 package import RoostModel
 
 /// Lets two users hold a voice call. While a call lasts, it is a row in the partition of their direct conversation, and
-/// afterwards it is a message. See docs/internals/decisions/0055-calls.md.
+/// afterwards it is a message.
+///
+/// Starting, accepting and ending are log entries, so the first of two devices that accept wins, and a ring leaves a
+/// missed call even if its caller and its leader vanish together. Heartbeats and signals go straight from node to node.
+/// So while the partition has no majority, media and signals go on, but nobody can accept or hang up. A call belongs to
+/// devices, and does not end when a socket closes.
+///
+/// Only the server can set the message's extension. The message type `call` is not reserved, because applications may
+/// already use it.
 enum VoiceCallsFeature: Feature {
     static let commands: [any StoredCommand.Type] = [
         StartCallCommand.self, ActOnCallCommand.self, TimeOutCallCommand.self, ForgetCallCommand.self,

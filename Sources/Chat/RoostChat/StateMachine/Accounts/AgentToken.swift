@@ -12,6 +12,9 @@ extension AgentLabel: WireRecord {
 }
 
 /// A token that lets an agent read, and perhaps write, in a user's name. It is stored in the user's account.
+///
+/// Like an incoming webhook's credential, it opens only one route, and only its hash is stored. It ends by the same
+/// revocations as a login. It has rate limits of its own, so that a runaway agent does not use up its user's requests.
 package struct AgentToken: Sendable, Equatable, WireRecord {
     package static let maxOfUser: Int = 20
     package static let maxConversations: Int = 50

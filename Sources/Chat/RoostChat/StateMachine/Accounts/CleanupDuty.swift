@@ -29,6 +29,7 @@ package struct CleanupDuty: Duty {
         var cleanup: AccountCleanup?
     }
 
+    /// The most deleted accounts that the leader cleans up at once. The others wait.
     private static let concurrentJobs = 2
     /// How many reads and proposals one job makes between two pauses. The pauses leave the disks and the readers'
     /// sessions free for new messages.

@@ -23,6 +23,7 @@ package struct ErasureDuty: Duty {
         var isPaused = false
     }
 
+    /// The most accounts that the leader erases at once. The others wait.
     private static let concurrentJobs = 8
 
     private var jobs: [UserID: Job] = [:]

@@ -4,6 +4,7 @@ internal import RoostModel
 /// Finds the partition's accounts by the beginning of a name, for an operator. Unlike a user's search, it also finds
 /// accounts that are disabled or hidden from searches.
 package struct FindAccountsRead: Sendable, Equatable, DeclaredRead, WireRecord {
+    /// The most accounts that one search returns.
     package static let maxFound: UInt32 = 100
 
     package var beginning: String

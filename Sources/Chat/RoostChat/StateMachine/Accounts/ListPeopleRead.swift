@@ -43,6 +43,11 @@ package protocol PeopleStore {
 }
 
 /// Returns one partition's share of a page of the list of people.
+///
+/// A central list would have to agree with every account's partition, also after a restore. Instead, each replica's
+/// index of names has a key for every account that strangers can find: the shown name without case and accents. A node
+/// asks all partitions for each page, and merges the results. The order suits no language in particular, and somebody
+/// who changes their name while a reader pages can appear twice or not at all.
 package struct ListPeopleRead: Sendable, Equatable, DeclaredRead, WireRecord {
     package var viewer: UserID
     package var after: PeoplePlace?

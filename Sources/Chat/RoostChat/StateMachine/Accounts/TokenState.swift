@@ -141,6 +141,7 @@ package struct TokenRevocations: Sendable, Equatable {
 
 /// The tokens that a device has used, so that removing it can revoke them.
 package struct DeviceTokens: Sendable, Equatable {
+    /// The most tokens that are remembered. If the device has used more, removing it ends all tokens of its user.
     package static let capacity = 16
 
     /// Oldest first.

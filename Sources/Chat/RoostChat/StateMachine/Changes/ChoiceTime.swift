@@ -4,7 +4,7 @@ package import RoostModel
 
 /// Records when and on which device a user made a *choice*: an edit, reaction, vote or pin. If choices arrive out of
 /// order, for example from a device that was offline, these times decide which one stays. See
-/// docs/internals/decisions/0064-what-was-done-offline.md.
+/// docs/internals/decisions/0057-late-changes.md.
 package struct ChoiceTime: Sendable, Equatable, WireRecord {
     var user: UserID
     /// A hash of the device's name. The name itself is not stored, because it would have to be erased with its account.

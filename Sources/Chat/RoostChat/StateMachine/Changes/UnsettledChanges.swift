@@ -13,7 +13,7 @@ package struct UnsettledChanges: Sendable {
         var kind: MessageChange.Kind.Tag
     }
 
-    /// The most changes that are remembered. Beyond that, the oldest is forgotten.
+    /// The most changes that are remembered. Beyond that, the oldest is forgotten, and may then overtake a later one.
     private static let capacity: Int = 512
     /// The most earlier changes that one change names. Still earlier changes are named by the named ones.
     private static let maxNamed: Int = 32

@@ -2,8 +2,8 @@ package import NIOCore
 package import RoostCore
 
 /// Asks a node which Raft terms its replicas of these partitions are in. If a replica is still in the term of the
-/// leader that has served a read, that helps to prove that no newer leader had been elected. See
-/// docs/internals/decisions/0047-the-asker-gathers-the-proof.md.
+/// leader that has served a read, that helps to prove that no newer leader had been elected. RaftGroup+Witnesses.swift
+/// explains why the proof holds.
 package struct TestimoniesRead: Sendable, Equatable, NodeRead {
     package var partitions: [PartitionID]
     package init(of partitions: [PartitionID]) { self.partitions = partitions }

@@ -161,7 +161,7 @@ package struct ConversationState: Sendable, Cacheable {
         return MemberMark(user: user, delivered: min(mark.delivered, end), read: min(mark.read, end))
     }
 
-    /// The most runs of missed seqs that are told about one member.
+    /// The most runs of missed seqs that are told about one member. Older ones follow the member's marks.
     private static let maxMissed: Int = 32
 
     /// The latest runs of seqs that were not sent to the user, because they were no member or had blocked the sender.

@@ -5,6 +5,7 @@ internal import RoostModel
 /// `DirectSide` is what a conversation has copied from one member's account: whether it blocks the other member, and
 /// whether it is deleted. Where the two differ, the conversation is corrected.
 extension DirectSide {
+    /// The most conversations that one step compares.
     private static let conversationsPerPage: Int = 256
 
     static var reconciliation: ReconciliationStep {

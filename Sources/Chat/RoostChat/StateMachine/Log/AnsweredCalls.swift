@@ -68,6 +68,11 @@ extension CallRow.Answer {
 ///
 /// It keeps `limit` answers per caller and four stores per node. A call that stays pending for longer than that fails
 /// as `unavailable` and is not applied.
+///
+/// A late duplicate of a command such as adding a member could otherwise undo a newer change. A caller is identified by
+/// its node and its store, because its call ids may restart lower after a lost disk. The leader never rejects such a
+/// call early, because another attempt may be in flight. The exception is registering a device, where a late success is
+/// harmless.
 package struct AnsweredCalls: TableContents {
     private struct Caller {
         /// Calls below it are not applied.

@@ -29,6 +29,7 @@ package struct ExpiryDuty: Duty {
         case woken
     }
 
+    /// The most expired messages that one sweep deletes. The rest waits for the next sweep.
     private static let messagesPerSweep = 256
     /// The pause between two sweeps while there is a backlog. It leaves the disks and the readers' sessions free for
     /// new messages.

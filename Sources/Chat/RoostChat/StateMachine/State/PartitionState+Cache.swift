@@ -1,7 +1,7 @@
 package import RoostModel
 
 /// Accounts, conversations and quotas are loaded from the tables when they are needed. No answer depends on what is
-/// cached: see decision 0004.
+/// cached: see docs/internals/decisions/0004-state-is-a-cache.md.
 extension PartitionState {
     // MARK: Loading on a miss
 

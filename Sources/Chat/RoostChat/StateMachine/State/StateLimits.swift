@@ -30,7 +30,8 @@ package struct StateLimits: Sendable, Equatable {
     /// Whom one user may block.
     package let blockedUsers = 1_000
     package var signingKeys: Int
-    /// A session's last send to a conversation is forgotten when it is this many log indexes behind.
+    /// A session's last send to a conversation is forgotten when it is this many log indexes behind. A send that
+    /// arrives even later is refused.
     package var sendOrderLifetime: UInt64
     /// Answers to calls of one node that are remembered.
     package var callsRemembered: Int

@@ -2,12 +2,16 @@ internal import RoostChat
 import RoostCore
 
 /// Gathers the proof that a partition's leader is still the leader, for this node's reads and for opening its sessions.
-/// See docs/internals/decisions/0047-the-asker-gathers-the-proof.md.
+/// RaftGroup+Witnesses.swift explains why the proof holds.
 ///
 /// Each such call to a leader names a *witness*, which is another Raft voter of the partition. The leader returns its
 /// result with a *claim* that it leads a certain term. The result counts only when the witness's *testimony*, the term
 /// in which it follows a leader, confirms that claim. At the end of each turn of the event loop, every witness gets one
 /// *inquiry* about all partitions for which it was named.
+///
+/// If the witness disagrees or is silent for `raft_heartbeat_ms`, the call is repeated without one. A session learns
+/// what it has unread only after the proof. Otherwise a deposed leader could name a last message that lies before a
+/// deletion, and the session might then read the deleted message from a replica that is as old.
 final class Witnesses: NodePart {
     /// The voter that was named as the witness for one partition.
     struct Witness {

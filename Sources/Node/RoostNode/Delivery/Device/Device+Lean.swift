@@ -21,7 +21,10 @@ struct BacklogBudget: Sendable {
     }
 }
 
-/// Spares a session the part of its backlog that exceeds its budget. See docs/internals/decisions/0065-lean-answers.md.
+/// Spares a session the part of its backlog that exceeds its budget.
+///
+/// The rest of the backlog becomes a numbered `reload`. Only its acknowledgement moves the cursor, so a client that
+/// misses the frame is told again, and its store gets no gap.
 extension Device {
     /// Charges the next read of a conversation's backlog to the session's budget. If the rest of that backlog does not
     /// fit, this method skips it, tells the client with a `reload` frame to load the conversation itself, and returns

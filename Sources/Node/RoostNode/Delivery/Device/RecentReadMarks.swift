@@ -7,6 +7,7 @@ internal import RoostModel
 struct RecentReadMarks: Sendable {
     /// The nanoseconds for which a mark is kept. That is longer than an election or the restart of a node takes.
     private static let lifetime: UInt64 = 60_000_000_000
+    /// The most marks that are kept. Beyond that, the oldest is forgotten.
     private static let capacity: Int = 128
 
     /// The highest mark of each conversation, oldest first.

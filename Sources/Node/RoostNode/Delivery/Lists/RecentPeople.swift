@@ -10,6 +10,7 @@ struct RecentPeople {
     /// it as new, and lists bypass the cache. So a copy that is younger than that period has all other changes. Half of
     /// the period is left as a margin for differences between the clocks.
     static let maxAge: UInt64 = UInt64(ListChanges.newNameMicroseconds) * 1_000 / 2
+    /// The most profiles that are cached. Further people are read from their leaders each time.
     static let capacity: Int = 4_096
 
     private var people: [UserID: (person: Person, askedAt: UInt64)] = [:]

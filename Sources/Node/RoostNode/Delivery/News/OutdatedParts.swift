@@ -18,7 +18,8 @@ enum ShownPart: Sendable, Hashable {
 /// The parts that are out of date at one session's client. However often a part changes, it is queued only once, and
 /// its value is looked up only when the socket has room. The parts are looked up one at a time.
 struct OutdatedParts: Sendable {
-    /// The most parts that may wait. Beyond that, a new session is the cheaper way to bring the client up to date.
+    /// The most parts that may wait. Beyond that, a new session is the cheaper way to bring the client up to date, so
+    /// this one is closed with 1013.
     static let limit = 4_096
 
     private var waiting = UniqueQueue<ShownPart>()

@@ -7,6 +7,10 @@ import RoostProtocol
 /// Responds to a client's `overview` frame. A round of reads between the nodes costs far more than a further read in the
 /// same round. So a session with `features=overview` is *held* until that frame comes, and then its subscriptions, its
 /// check of presence and the overview's reads all leave in one turn.
+///
+/// Passing `since` in the WebSocket's URL would save the client a round trip, but the list of watched users does not
+/// fit into a URL. Reading from the node's own replicas would save packets only in a cluster of three, and a block
+/// would hide presence late. A slow partition delays all parts of the overview, and one without a leader is skipped.
 extension Device {
     /// Subscribes a held session to its partitions, and checks whose presence it may watch.
     func release() {

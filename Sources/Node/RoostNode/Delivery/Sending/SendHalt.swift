@@ -8,6 +8,9 @@ import RoostModel
 ///   timeouts also wait for `SendBarriers`.
 ///
 /// Times are in nanoseconds on the node's clock.
+///
+/// A timeout needs both a delay and the response to a later ping. Browsers answer pings automatically, so a ping alone
+/// proves nothing, and frames may still be in flight after a delay alone.
 struct SendHalt: Sendable {
     /// Half the advertised retry delay, so that a client that obeys it is never refused.
     static let quiet: UInt64 = 250_000_000

@@ -14,8 +14,7 @@ import RoostProtocol
 /// 1. Each send gets one response, unless the session ends first.
 /// 2. The messages to one conversation are proposed in the order in which they came.
 /// 3. No message overtakes a message that the client has to send again. Such a refusal *halts* the conversation:
-///    further messages to it are refused until the client retries. See
-///    docs/internals/decisions/0007-refusals-hold-the-line.md.
+///    further messages to it are refused until the client retries.
 ///
 /// The queue does no I/O. Each event is a method, which adds to the actions that `Device` takes with `nextAction`.
 /// Times are nanoseconds on the node's clock.

@@ -14,7 +14,8 @@ struct SendSequences: Sendable {
         var isContactAllowed = false
     }
 
-    /// When this many conversations are remembered, the idle conversations are forgotten before another is added.
+    /// When this many conversations are remembered, the idle conversations are forgotten before another is added. If
+    /// none is idle, the send is `rate_limited`.
     static let maxConversations = 1_024
     /// The most conversations that are remembered, including those that are added only because they are halted.
     static let maxHalted = 16 * maxConversations

@@ -3,7 +3,8 @@ import RoostCore
 
 /// Acknowledgements not yet sent to a leader: the highest per device and conversation.
 final class Acknowledgements: NodePart {
-    /// Per partition.
+    /// The most acknowledgements that may wait for one partition. Further ones are dropped, so those messages are
+    /// delivered again.
     private static let limit = 100_000
     /// How long acknowledgements are batched, in nanoseconds.
     private static let interval: UInt64 = 200_000_000

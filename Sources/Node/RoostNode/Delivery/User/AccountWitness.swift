@@ -12,8 +12,10 @@ final class AccountWitness: NodeFeature {
     /// A revocation is forgotten once its partition's leader has been heard from this many nanoseconds after it. By
     /// then, the partition's replicas either have the revocation or know that they lag.
     private static let remembered: UInt64 = 10_000_000_000
+    /// The most recent revocations that the node remembers. Only the replicas know further ones.
     private static let maxRemembered = 16_384
-    /// The most bytes of unapplied log entries that are searched for a revocation on each read.
+    /// The most bytes of unapplied log entries that are searched for a revocation on each read. If there are more, the
+    /// request gets 503.
     private static let maxUnapplied = 1 << 20
 
     let life: NodeLife

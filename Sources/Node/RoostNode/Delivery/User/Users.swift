@@ -10,7 +10,8 @@ final class Users {
     private static let maxAbsent = 65_536
     /// How long a new session waits for a partition without a leader, in nanoseconds.
     private static let openingPatience: UInt64 = 5_000_000_000
-    /// How long a new session waits for the `overview` frame that its client has announced, in nanoseconds.
+    /// How long a new session waits for the `overview` frame that its client has announced, in nanoseconds. After that,
+    /// the session opens without it.
     private static let overviewPatience: UInt64 = 1_000_000_000
 
     private let life: NodeLife

@@ -9,6 +9,9 @@ import RoostProtocol
 /// A session decides most messages by itself, with the `NoticeTerms` of their delivery. The others take reads from the
 /// leaders, which are made in *rounds*. All sessions of a conversation share each round, and messages that arrive during
 /// a round wait for the next one.
+///
+/// A flag in the message's own frame would make the delivery wait for those reads. A notice is lost if its node fails
+/// in that moment, but the message and its counts are not.
 final class NoticeSender: NodeFeature {
     private typealias Asker = (device: Device, request: NoticeRequest)
 

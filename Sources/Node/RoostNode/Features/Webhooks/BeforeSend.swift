@@ -5,6 +5,10 @@ import RoostProtocol
 
 /// The decision of an application's `before_send` hook, which checks each message before it is sent. This type also
 /// builds the data of the request to the hook, and parses the response.
+///
+/// The hook `before_send` is asked during a rehearsal too, because a cluster that is restored in earnest must not
+/// accept unchecked messages. If the hook replaces the content, the entry keeps the original's hash, so that retries
+/// are still recognised.
 enum BeforeSend: Sendable {
     case accept
     case replace(ByteBuffer)

@@ -27,6 +27,7 @@ final class WebhookPoster: NodeFeature {
     private var verdicts: [String: UInt64] = [:]
     /// The budget for `before_send` requests that are under way. It is smaller than the limit of connections to one
     /// host, because a flood must not make requests time out in a queue, which would let messages pass unchecked.
+    /// A send that finds the budget used up is `rate_limited`.
     private var screenings = SharedBudget<UserID>(256)
     /// For each subject of a warning, the time from which it may be logged again.
     private var quietUntil: [String: UInt64] = [:]

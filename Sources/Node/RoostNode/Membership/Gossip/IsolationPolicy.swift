@@ -2,10 +2,14 @@ import RoostModel
 
 /// Decides whether a node is cut off from the majority, and which devices it sends away (disconnects) meanwhile. The
 /// node may be the last one alive, so a device that keeps coming back can stay. See
-/// docs/internals/decisions/0063-leaving-a-bad-node.md.
+/// docs/internals/decisions/0056-half-dead-machines.md.
 ///
 /// Time is counted in the node's ticks of 100 ms, so a node whose process was paused does not conclude that it is cut
 /// off.
+///
+/// A device is refused several times, because a load balancer may bring it straight back. One that stays is admitted on
+/// the strength of its former session, and only with the same token, since its user's leader may be out of reach. So a
+/// token that is revoked meanwhile goes on working here, but its device can send nothing, and receives nothing new.
 struct IsolationPolicy: Sendable {
     struct DeviceKey: Sendable, Hashable {
         var user: UserID

@@ -16,7 +16,7 @@ struct PeerBatch {
     var checks: [LinkCheck] = []
     private var raftUrgent: [RaftEnvelope] = []
     /// Raft's appends. Those for a follower that the majority does not need are held, and leave with the next append
-    /// that is not held (docs/internals/decisions/0025-spare-followers.md).
+    /// that is not held (see `Spares`).
     var appends = Held<RaftEnvelope>()
     /// Presence messages. Held ones leave with any other frame, on that frame's lane.
     var gossip = Held<PresenceMessage>()

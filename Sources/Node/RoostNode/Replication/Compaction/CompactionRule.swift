@@ -12,7 +12,8 @@ struct CompactionRule: Sendable {
     /// How many `marks` are recorded within one `hold`. An entry is thus held for at most a sixteenth of `hold` too
     /// long.
     private static let marksPerHold: UInt64 = 16
-    /// The most entries that are kept beyond `hold` for a member that is catching up.
+    /// The most entries that are kept beyond `hold` for a member that is catching up. A member that is further behind
+    /// begins again with a newer snapshot.
     static let mostKept: UInt64 = 1_000_000
 
     /// How long entries are held for a member that is behind, in nanoseconds.

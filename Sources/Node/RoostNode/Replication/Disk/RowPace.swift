@@ -2,8 +2,11 @@
 /// changed to the writer.
 ///
 /// A commit writes a whole page of each table that it touches, however few its rows are. A *quiet* node therefore
-/// gathers the rows of all its replicas (docs/internals/decisions/0082-a-quiet-node-writes-little.md). A node is quiet
-/// if it is the cluster's only node, and few rows are waiting.
+/// gathers the rows of all its replicas (docs/internals/decisions/0049-the-cost-of-a-message.md). A node is quiet if it
+/// is the cluster's only node, and few rows are waiting.
+///
+/// On a quiet node, the first read of a conversation within 5 s of a message waits for a sync, because the rows that it
+/// needs are written first. After a crash, such a node applies up to 5 s of entries again.
 struct RowPace: Sendable {
     enum Flush: Sendable {
         /// The replicas take turns, so that each flushes once a second, and no commit is large.

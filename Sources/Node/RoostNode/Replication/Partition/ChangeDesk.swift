@@ -48,7 +48,7 @@ struct ChangeDesk: Sendable {
 
     /// Between two entries with choices for one message, in nanoseconds.
     static let tallyInterval: UInt64 = 1_000_000_000
-    /// Per partition.
+    /// The most changes that may wait in one partition. Further ones are `rate_limited`.
     static let maxWaiting = 10_000
     /// Choices in one entry.
     private static let maxTogether = 1_000

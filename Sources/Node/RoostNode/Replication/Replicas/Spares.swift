@@ -2,7 +2,15 @@ import RoostChat
 import RoostCore
 
 /// Holds back the log entries for *spares*, the followers that a majority does not need, so that many entries share one
-/// packet and one sync there. See docs/internals/decisions/0025-spare-followers.md.
+/// packet and one sync there.
+///
+/// When enough followers confirm a partition's newest entries within 5 ms, the others become spares. A spare's appends
+/// are held until there is another append for that node, or for at most `spare_delay_ms`. Nothing is held while earlier
+/// entries are uncommitted or a needed follower is unreachable, and entries that are not committed after 10 ms go to
+/// the spares at once.
+///
+/// To Raft this is only a slow link, although a spare that lacks entries cannot win the next election. The idea comes
+/// from "thrifty" Paxos (Moraru, Andersen and Kaminsky, 2013).
 final class Spares: NodePart {
     let life: NodeLife
     private let links: Links
