@@ -78,6 +78,8 @@ class PackageTest(DeployTest):
         self.boot_debian()
         self.shell("""
             cd /packages; sha256sum -c SHA256SUMS
+            tar -tf roost-*.tar.gz | grep share/man/man1/roost.1.gz
+            dpkg-deb --contents roost_*.deb | grep usr/share/bash-completion/completions/roost
             tar -xf roost-*.tar.gz -C /srv --strip-components 1
             test -x /srv/convert-0.x
             ln -s /srv/roost /usr/local/bin

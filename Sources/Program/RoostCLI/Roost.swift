@@ -5,17 +5,40 @@ internal import RoostSystem
 struct Roost: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "roost",
-        abstract: "A distributed messaging server: the cluster, its operator's tools and a client.",
+        abstract: "A chat server for your team or your product, with its operator's tools and a client.",
+        discussion: """
+            To begin, run "roost setup --domain NAME --team NAME" on a server that has the Debian package, or \
+            "roost up" in a directory with a cluster.json.
+            """,
         version: "roost \(Release.version)",
-        subcommands: [
-            UpCommand.self, SetupCommand.self, NodeCommand.self, CertsCommand.self, StatusCommand.self,
-            DashboardCommand.self, DoctorCommand.self, PlanCommand.self, LeaveCommand.self,
-            RemoveCommand.self, ReplicationCommand.self, TeamCommand.self, UsersCommand.self, GroupsCommand.self,
-            KeysCommand.self, APIKeysCommand.self,
-            BackupCommand.self, RestoreCommand.self, TakeOverCommand.self, ExportCommand.self, ImportCommand.self,
-            RegisterCommand.self, LoginCommand.self,
-            WebSocketCommand.self, CallCommand.self, BenchEntry.self, RecoverCommand.self, SimulateEntry.self,
-            TortureEntry.self,
+        groupedSubcommands: [
+            CommandGroup(
+                name: "Setup",
+                subcommands: [SetupCommand.self, UpCommand.self, NodeCommand.self, CertsCommand.self, PlanCommand.self]),
+            CommandGroup(
+                name: "Cluster",
+                subcommands: [
+                    StatusCommand.self, DashboardCommand.self, DoctorCommand.self, LeaveCommand.self,
+                    RemoveCommand.self, ReplicationCommand.self, RecoverCommand.self,
+                ]),
+            CommandGroup(
+                name: "Access",
+                subcommands: [
+                    TeamCommand.self, UsersCommand.self, GroupsCommand.self, KeysCommand.self, APIKeysCommand.self,
+                ]),
+            CommandGroup(
+                name: "Data",
+                subcommands: [
+                    BackupCommand.self, RestoreCommand.self, TakeOverCommand.self, ExportCommand.self,
+                    ImportCommand.self,
+                ]),
+            CommandGroup(
+                name: "Client",
+                subcommands: [
+                    RegisterCommand.self, LoginCommand.self, LogoutCommand.self, WebSocketCommand.self,
+                    CallCommand.self,
+                ]),
+            CommandGroup(name: "Testing", subcommands: [BenchEntry.self, SimulateEntry.self, TortureEntry.self]),
         ])
 }
 
@@ -30,6 +53,7 @@ struct Roost: AsyncParsableCommand {
     // A peer that went away is an error of the write, not the end of the process.
     signal(SIGPIPE, SIG_IGN)
     do {
+        try CommandSpelling.check(CommandLine.arguments.dropFirst(), of: program)
         var command = try program.parseAsRoot()
         if var command = command as? any AsyncParsableCommand {
             try await command.run()
@@ -37,6 +61,7 @@ struct Roost: AsyncParsableCommand {
             try command.run()
         }
     } catch {
+        Console.progress("")
         guard let failure = Failure(describing: error) else { program.exit(withError: error) }
         failure.exit()
     }

@@ -27,7 +27,7 @@ OTHERS = """
     users mark-bot, users mark-public, users reset-password, users reset-totp, users delete, users invite list,
     users invite revoke, users link, users unlink, users readmit, users tokens, users revoke-token, groups list,
     groups delete, keys list, keys rotate, keys remove, apikeys list, apikeys revoke, backup, restore, take-over,
-    import, register, bench, recover, simulate, torture, help"""
+    import, register, logout, bench, recover, simulate, torture, help"""
 
 
 @pytest.fixture(scope="module")

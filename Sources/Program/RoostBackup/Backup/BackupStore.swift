@@ -11,6 +11,8 @@ package struct BackupStore: Sendable {
 
     let medium: BackupMedium
     var location: String { medium.location }
+    /// This is called with the size of each object that has been read.
+    package var onRead: @Sendable (Int) -> Void = { _ in }
 
     /// - Parameters:
     ///   - location: a path, or `s3://bucket/prefix` with the usual variables of AWS in `environment`.
@@ -147,6 +149,7 @@ package struct BackupStore: Sendable {
         guard ObjectName(of: data, in: name.backup) == name else {
             throw medium.damage(name.key, "does not match its checksum")
         }
+        onRead(data.count)
         return data
     }
 

@@ -62,9 +62,11 @@ private struct RevokeAPIKey: AsyncParsableCommand {
         commandName: "revoke", abstract: "Refuse a key from now on, and the tokens that it has minted.")
 
     @OptionGroup var named: NamedAPIKey
+    @OptionGroup var confirmation: Confirmation
     @OptionGroup var options: AdminOptions
 
     func run() async throws {
+        try confirmation.ask("This revokes \(named.key) for good, and ends the tokens that it has minted.")
         let answer = try await options.with { try await $0.delete("/admin/apikeys/\(named.key)") }
         options.show(answer, ["revoked \(named.key)"])
     }

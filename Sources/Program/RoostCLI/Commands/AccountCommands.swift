@@ -70,6 +70,32 @@ struct LoginCommand: AsyncParsableCommand {
     }
 }
 
+struct LogoutCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "logout", abstract: "End the token that `roost login` has kept, and forget it.")
+
+    @Option(name: [.long, .customLong("user")], help: "The account's name.")
+    var username: String
+    @Flag(help: "Also log out all other devices of the account.")
+    var everywhere: Bool = false
+    @OptionGroup var servers: ServerOptions
+
+    func run() async throws {
+        let store = TokenStore.standard()
+        let entry = try store.require(username, servers: servers.urls(others: true))
+        let body = Array(Console.json(["everywhere": everywhere]).utf8)
+        let answer = try await RoostClient.with(servers.urls(others: false), tls: servers.configOptions.tls()) {
+            try await $0.call("POST", "/logout", token: entry.token, body: body)
+        }
+        // A token that has ended already needs only to be forgotten, but it cannot end any others.
+        guard answer.isSuccess || answer.status == 401 && !everywhere else {
+            throw Failure(APICoding.error(of: answer))
+        }
+        try store.remove(entry)
+        Console.out("logged out \(username)\(everywhere ? " everywhere" : "")")
+    }
+}
+
 struct AccountOptions: ParsableArguments {
     @Option(help: "The password. If you leave it out, you are asked for it.")
     var password: String?

@@ -26,6 +26,7 @@ struct BackupCommand: AsyncParsableCommand {
     @Option(help: "Afterwards, remove all but this many of the newest backups (default: keep all).")
     var keep: Int?
 
+    @OptionGroup var format: ReportFormat
     @OptionGroup var place: BackupPlaceOptions
     @OptionGroup var options: DataOptions
 
@@ -34,7 +35,7 @@ struct BackupCommand: AsyncParsableCommand {
             throw Failure("--keep must be at least 1, which keeps only the new backup", .usage)
         }
         let store = try place.store(at: to, for: "--to")
-        let backup = try await options.with(onlyReads: true) { client in
+        let backup = try await options.with(onlyReads: true, showing: "backing up") { client in
             // Whoever makes the regular backups in this place must be able to build on this one.
             let latest = to + "/latest"
             if !to.hasPrefix("s3://"), let owner = PlaceOwner(of: latest),
@@ -44,12 +45,12 @@ struct BackupCommand: AsyncParsableCommand {
             }
             return try await Backup.take(from: client, to: store, isFull: full)
         }
-        Console.out(backup.manifest.summary)
+        format.show(BackupReport(backup.manifest), [backup.manifest.summary])
         let subject = keep == nil ? "the backup" : "no older backup was removed, because this one"
         if let failure = Failure(subject, lacks: backup.unreadable, losses: backup.losses) { throw failure }
         guard let keep else { return }
         let removed = try await Pruning.keep(keep, through: backup.manifest, in: store)
-        if !removed.isEmpty { Console.out("older backups removed: \(removed.count)") }
+        if !removed.isEmpty, !format.json { Console.out("older backups removed: \(removed.count)") }
     }
 }
 
@@ -83,6 +84,7 @@ struct RestoreCommand: AsyncParsableCommand {
     @Flag(help: "Only read the whole backup and compare its checksums.")
     var check = false
 
+    @OptionGroup var format: ReportFormat
     @OptionGroup var place: BackupPlaceOptions
     @OptionGroup var config: ConfigOptions
 
@@ -91,32 +93,73 @@ struct RestoreCommand: AsyncParsableCommand {
         guard isFolder(from) != false else {
             throw Failure("\(from) is a file: give --from the directory that roost backup wrote to", .ioError)
         }
-        let store = try place.store(at: from, for: "--from")
+        var store = try place.store(at: from, for: "--from")
+        let progress = TransferProgress(check ? "checking" : "restoring")
+        if !list { store.onRead = { progress.add(bytes: $0) } }
         let restore = try await Restore(from: store, number: backup)
         let name = "backup \(restore.manifest.number) of \(restore.manifest.moment)"
+        var report = BackupReport(restore.manifest)
         if list {
-            let manifests = try await store.manifests()
-            for manifest in manifests {
-                let isOwn = manifests.last.map(manifest.isOfSameHistory) == true
-                Console.out(manifest.summary + (isOwn ? "" : ", of another cluster"))
-            }
+            try await showBackups(in: store)
         } else if check {
             try await restore.check()
-            Console.out("\(name) is intact")
+            format.show(report, ["\(name) is intact"])
         } else {
             let config = try config.load()
             let own = try config.localNodes(id: id)[0]
             let owner = PlaceOwner(of: own.dataDirectory)
             let notes: [String] = try await restore.write(to: own, of: config, takesOver: takeOver)
             try owner?.take(own.dataDirectory)
-            Console.out("restored \(name) to \(own.dataDirectory): start \(own.id) now")
+            var lines = ["restored \(name) to \(own.dataDirectory): start \(own.id) now"]
             let others = config.nodes.filter { $0.id != own.id }.map(\.id.name).joined(separator: ", ")
-            if !others.isEmpty { Console.out("start \(others) with empty data directories; do not restore there") }
-            for note in notes { Console.out(note) }
-            guard !takeOver else { return }
-            Console.out("\nThe cluster is a rehearsal, in which people can chat. \(Rehearsal.limits)")
-            Console.out("If it replaces the old cluster, run this once it has started: roost take-over")
+            if !others.isEmpty { lines.append("start \(others) with empty data directories; do not restore there") }
+            lines += notes
+            if !takeOver {
+                lines.append("\nThe cluster is a rehearsal, in which people can chat. \(Rehearsal.limits)")
+                lines.append("If it replaces the old cluster, run this once it has started: roost take-over")
+            }
+            report.notes = lines.map { $0.trimmingCharacters(in: .newlines) }
+            format.show(report, lines)
         }
+    }
+
+    private func showBackups(in store: BackupStore) async throws {
+        let manifests = try await store.manifests()
+        var reports: [BackupReport] = []
+        var lines: [String] = []
+        for manifest in manifests {
+            let isOwn = manifests.last.map(manifest.isOfSameHistory) == true
+            var report = BackupReport(manifest)
+            report.isOfOtherCluster = !isOwn
+            reports.append(report)
+            lines.append(manifest.summary + (isOwn ? "" : ", of another cluster"))
+        }
+        format.show(reports, lines)
+    }
+}
+
+/// A backup as `--json` shows it.
+private struct BackupReport: Encodable {
+    private enum CodingKeys: String, CodingKey {
+        case number, time, full, bytes, notes
+        case newAttachments = "new_attachments"
+        case isOfOtherCluster = "other_cluster"
+    }
+
+    let number: Int
+    let time: String
+    let full: Bool
+    let bytes: Int
+    let newAttachments: Int
+    var isOfOtherCluster: Bool?
+    var notes: [String]?
+
+    init(_ manifest: BackupManifest) {
+        number = manifest.number
+        time = manifest.moment
+        full = manifest.isFull
+        bytes = manifest.bytes
+        newAttachments = manifest.newBlobs
     }
 }
 

@@ -8,7 +8,7 @@ struct CallCommand: AsyncParsableCommand {
         discussion: "Uses the token of the last login. Example: "
             + "roost call --user alice --endpoint \"sync?user_id=…\" --since \"10 minutes ago\"")
 
-    @Option(help: "The user who makes the request.")
+    @Option(name: [.long, .customLong("username")], help: "The user who makes the request.")
     var user: String
 
     @Option(help: "Path and query after /api/.")

@@ -121,6 +121,7 @@ struct CertsCommand: AsyncParsableCommand {
         var id: [String] = []
         @Option(help: "The directory they are in (default: where the configured nodes look for them).")
         var out: String?
+        @OptionGroup var format: ReportFormat
         @OptionGroup var options: Options
 
         func run() async throws {
@@ -135,7 +136,8 @@ struct CertsCommand: AsyncParsableCommand {
                 let (from, to) = (leaf.starts.formatted(.iso8601), leaf.expires.formatted(.iso8601))
                 return [leaf.names.first ?? name, from, to, "\(days)", path]
             }
-            for line in Console.table(["NAME", "VALID FROM", "TO", "DAYS", "FILE"], rows) { Console.out(line) }
+            let fields = rows.map { ["name": $0[0], "valid_from": $0[1], "valid_to": $0[2], "file": $0[4]] }
+            format.show(fields, Console.table(["NAME", "VALID FROM", "TO", "DAYS", "FILE"], rows))
         }
     }
 

@@ -5,6 +5,7 @@ struct DashboardCommand: AsyncParsableCommand {
         commandName: "dashboard", abstract: "Print a link that opens the dashboard.",
         discussion: "The link contains a token that allows everything, so keep it to yourself.")
 
+    @OptionGroup var format: ReportFormat
     @OptionGroup var admin: AdminAccess
 
     func run() async throws {
@@ -14,7 +15,7 @@ struct DashboardCommand: AsyncParsableCommand {
                 // The request needs a token, and so proves that the link works.
                 _ = try await AdminClient.with([endpoint], tls: admin.config.tls()) { try await $0.get("/admin/links") }
                 Console.makeOutputPrivate()
-                return Console.out(endpoint.dashboardLink)
+                return format.show(["url": endpoint.dashboardLink], [endpoint.dashboardLink])
             } catch let error as Failure {
                 // A refusal says more than a node that is down.
                 if failure == nil || failure?.exitCode == .unavailable { failure = error }

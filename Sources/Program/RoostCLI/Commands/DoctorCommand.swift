@@ -19,6 +19,7 @@ struct DoctorCommand: AsyncParsableCommand {
     @Option(help: "The node to check (default: the nodes in the cluster file whose host is this machine).")
     var id: String?
 
+    @OptionGroup var format: ReportFormat
     @OptionGroup var token: AdminToken
     @OptionGroup var config: ConfigOptions
 
@@ -68,7 +69,10 @@ struct DoctorCommand: AsyncParsableCommand {
             let lines = findings.filter { !$0.isSilenced(by: file) }.map(\.lines)
             return lines.isEmpty ? nil : ([title] + lines).joined(separator: "\n")
         }
-        Console.out(texts.joined(separator: "\n\n"))
+        let checks: [[String: String]] = sections.flatMap { title, findings in
+            findings.filter { !$0.isSilenced(by: file) }.map { $0.fields(in: title) }
+        }
+        format.show(checks, [texts.joined(separator: "\n\n")])
         if sections.flatMap(\.1).contains(where: { $0.severity == .failure }) { throw ExitCode.failure }
     }
 

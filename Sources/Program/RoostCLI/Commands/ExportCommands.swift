@@ -10,7 +10,8 @@ struct ExportCommand: AsyncParsableCommand {
         commandName: "export",
         abstract: "Write users, conversations and messages to standard output, as JSON Lines.")
 
-    @Option(help: "Only this user (a username or an id), and what they can read.")
+    @Option(
+        name: [.long, .customLong("username")], help: "Only this user (a username or an id), and what they can read.")
     var user: String?
 
     @Option(help: "Only the conversation with this id.")
@@ -28,7 +29,8 @@ struct ExportCommand: AsyncParsableCommand {
         try LocalPath.check(files, for: "--files")
         let scope = try scope()
         Console.makeOutputPrivate()
-        try await options.with(onlyReads: true) { client in
+        // An export that scrolls by on the terminal shows its own progress.
+        try await options.with(onlyReads: true, showing: isatty(STDOUT_FILENO) == 1 ? nil : "exporting") { client in
             var export = Export(from: client, withPasswords: passwords, filesDirectory: files) { line in
                 guard Console.write(line, to: STDOUT_FILENO) else {
                     throw Failure("the export is incomplete: \(String(cString: strerror(errno)))", .cantCreate)
@@ -87,12 +89,14 @@ struct ImportCommand: AsyncParsableCommand {
 
     @OptionGroup var other: MoveIn
 
+    @OptionGroup var format: ReportFormat
+
     @OptionGroup var options: DataOptions
 
     func run() async throws {
         if let product = other.from {
             try require(files == nil, "--files and --from cannot be combined: attachments are taken from the export")
-            return try await other.run(file, from: product, isDry: check, options)
+            return try await other.run(file, from: product, isDry: check, options, format: format)
         }
         try require(!other.hasOptions, "say with --from whether this is from whatsapp, telegram or slack")
         let source: ImportFile
@@ -109,13 +113,15 @@ struct ImportCommand: AsyncParsableCommand {
         let counts = source.counts
         let summary = "users: \(counts.users), conversations: \(counts.conversations), messages: "
         show(source.report)
-        if check { return Console.out("checked, and nothing imported: \(summary)\(counts.messages)") }
-        let imported = try await options.with { client in
+        var report = ["users": counts.users, "conversations": counts.conversations, "messages": counts.messages]
+        if check { return format.show(report, ["checked, and nothing imported: \(summary)\(counts.messages)"]) }
+        let imported = try await options.with(showing: "importing") { client in
             let job = Import(source, to: client)
             defer { show(job.report) }
             return try await job.run()
         }
-        Console.out("imported or already there: \(summary)\(imported)")
+        report["messages"] = imported
+        format.show(report, ["imported or already there: \(summary)\(imported)"])
         guard imported == counts.messages else {
             throw Failure(
                 "messages left out: \(counts.messages - imported), because their conversations have later ones or were deleted"

@@ -49,6 +49,7 @@ private struct RotateKeys: AsyncParsableCommand {
         while true {
             let keys = try await client.get("/admin/keys").arrayValue ?? []
             if keys.contains(where: { $0["id"]?.stringValue == id && $0["signs"] == .bool(true) }) { return }
+            Console.progress("waiting until every node has the key")
             try await Task.sleep(for: .milliseconds(300))
         }
     }
@@ -62,9 +63,11 @@ private struct RemoveKey: AsyncParsableCommand {
 
     @Argument(help: "The key's id.")
     var key: String
+    @OptionGroup var confirmation: Confirmation
     @OptionGroup var options: AdminOptions
 
     func run() async throws {
+        try confirmation.ask("This removes \(key) for good, and signs out everybody whose token it has signed.")
         let answer = try await options.with { try await $0.delete("/admin/keys/\(key)") }
         options.show(answer, ["removed \(key)"])
     }

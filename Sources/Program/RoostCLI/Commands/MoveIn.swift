@@ -64,17 +64,18 @@ struct MoveIn: ParsableArguments {
         timezone != nil || dates != nil || !(member + stillIn + left + namesake).isEmpty || name != nil || into != nil
     }
 
-    func run(_ file: String, from product: History.Product, isDry: Bool, _ access: DataOptions) async throws {
+    func run(_ file: String, from product: History.Product, isDry: Bool, _ access: DataOptions, format: ReportFormat)
+        async throws
+    {
         do {
             var options = try options(for: product)
             let continued = try continued()
             let names = try await placeholderNames(for: file, isDry: isDry, access)
             options.placeholders = names.chosen
-            var progress = Progress()
             let history = try History.read(file, from: product, options: options) {
-                progress.show("read \($0) messages")
+                Console.progress("read \($0) messages")
             }
-            progress.end()
+            Console.progress("")
             try refuseContested(names, in: history)
             try require(into == nil || history.chats.count <= 1, "--into needs an export with one chat")
             if let continued { history.continue(continued) }
@@ -86,7 +87,8 @@ struct MoveIn: ParsableArguments {
                     throw flaw
                 }
                 if let flaw = history.openQuestion { throw flaw }
-                return describe(history, as: "checked, and nothing imported", messages: history.messageCount)
+                return describe(
+                    history, as: "checked, and nothing imported", messages: history.messageCount, format: format)
             }
             let (earlier, imported, hasTeam) = try await access.with {
                 let (earlier, accounts) = try await check(history, in: $0)
@@ -96,8 +98,8 @@ struct MoveIn: ParsableArguments {
             }
             describe(
                 history, as: "imported or already there", messages: imported - earlier.leftOut.messages,
-                earlier: earlier, hasTeam: hasTeam)
-            Console.out("open \(chatURL(of: history, access)) to read")
+                earlier: earlier, hasTeam: hasTeam, format: format)
+            if !format.json { Console.out("open \(chatURL(of: history, access)) to read") }
             guard imported == history.messageCount else {
                 throw Failure(
                     "messages left out: \(history.messageCount - imported), because their conversations have later "
@@ -207,7 +209,6 @@ struct MoveIn: ParsableArguments {
         }
         defer { withExtendedLifetime(watch) { try? FileManager.default.removeItem(atPath: scratch) } }
         var mark = History.Bookmark()
-        var progress = Progress()
         var notes = 0
         var number = 0
         var imported = 0
@@ -243,9 +244,9 @@ struct MoveIn: ParsableArguments {
                 Console.note(line)
                 notes += 1
             }
-            progress.show("imported \(imported) of \(history.messageCount) messages")
+            Console.progress("imported \(imported) of \(history.messageCount) messages")
         }
-        progress.end()
+        Console.progress("")
         for (conversation, messages) in earlier.deletions { try await conversation.delete(messages) }
         return imported
     }
@@ -253,8 +254,11 @@ struct MoveIn: ParsableArguments {
     // MARK: The summary
 
     private func describe(
-        _ history: History, as outcome: String, messages: Int, earlier: EarlierImports? = nil, hasTeam: Bool = false
+        _ history: History, as outcome: String, messages: Int, earlier: EarlierImports? = nil, hasTeam: Bool = false,
+        format: ReportFormat
     ) {
+        // With --json, the tables and notes go to standard error.
+        func say(_ line: String) { if format.json { Console.note(line) } else { Console.out(line) } }
         let zone = timezone.flatMap { _ in try? options(for: history.product).zone } ?? .gmt
         func shown(_ time: Int64?) -> String {
             let style = Date.ISO8601FormatStyle(dateTimeSeparator: .space, timeZone: zone).year().month().day()
@@ -279,19 +283,21 @@ struct MoveIn: ParsableArguments {
             (["PERSON", "ACCOUNT", "MESSAGES"], people),
             (["CONVERSATION", "MESSAGES", "FIRST", "LAST (\(timezone ?? "UTC"))"], chats),
         ] where !rows.isEmpty {
-            Console.table(header, rows.map { $0.map { Console.harmless($0, inOneLine: true) } }).forEach(Console.out)
-            Console.out("")
+            Console.table(header, rows.map { $0.map { Console.harmless($0, inOneLine: true) } }).forEach(say)
+            say("")
         }
-        (history.notes + (earlier?.lines ?? [])).forEach(Console.out)
+        (history.notes + (earlier?.lines ?? [])).forEach(say)
         if history.people.contains(where: { $0.account == nil }) {
-            Console.out(
+            say(
                 "nobody can sign in to a placeholder until they get its link from "
                     + (hasTeam ? "Manage team in the chat, or from: " : "the command: ")
                     + "roost users placeholder-links")
         }
-        Console.out(
-            "\(outcome): users: \(people.count), conversations: \(chats.count), messages: \(messages), "
-                + "attachments: \(history.fileCount - (earlier?.leftOut.attachments ?? 0))")
+        let files = history.fileCount - (earlier?.leftOut.attachments ?? 0)
+        let counts = "users: \(people.count), conversations: \(chats.count), messages: \(messages)"
+        format.show(
+            ["users": people.count, "conversations": chats.count, "messages": messages, "attachments": files],
+            ["\(outcome): \(counts), attachments: \(files)"])
     }
 
     private func chatURL(of history: History, _ access: DataOptions) -> String {
@@ -300,19 +306,4 @@ struct MoveIn: ParsableArguments {
         let node = (isOwn ? config?.nodes.first?.clientURL ?? config?.clientURLs.first : nil) ?? "<a node's address>"
         return node + (node.hasSuffix("/") ? "" : "/") + (history.onlyGroup.map { "#\($0)" } ?? "")
     }
-}
-
-/// Shows the import's progress. On a terminal it updates a single line, and otherwise it prints a new line every five
-/// seconds.
-private struct Progress {
-    private var last = ContinuousClock.now
-
-    mutating func show(_ text: String) {
-        if isatty(STDERR_FILENO) == 1 { return Console.progress(text) }
-        guard .now >= last + .seconds(5) else { return }
-        last = .now
-        Console.note(text)
-    }
-
-    func end() { Console.progress("") }
 }

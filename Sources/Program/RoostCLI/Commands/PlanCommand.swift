@@ -45,7 +45,23 @@ struct PlanCommand: ParsableCommand {
     @Flag(help: "Clients' TLS ends at a proxy, not at the nodes.")
     var behindProxy = false
 
-    func run() throws { Console.out(try report()) }
+    @OptionGroup var format: ReportFormat
+
+    func run() throws {
+        let text = try report()
+        format.show(try Sizing.smallest(for: load()).map(fields), [text])
+    }
+
+    private func fields(of plan: Sizing) -> [String: Int] {
+        [
+            "machines": plan.nodes, "cores": Sizing.cores(nodes: plan.nodes),
+            "memory_gb": whole(plan.memoryBytes / 1e9),
+            "disk_gb": diskGigabytes(of: plan), "replication": min(plan.nodes, 3), "partitions": plan.partitions,
+            "cache_bytes": plan.cacheBytes,
+        ]
+    }
+
+    private func diskGigabytes(of plan: Sizing) -> Int { max(10, whole(plan.diskBytes / 1e9)) }
 
     private func load() throws -> Sizing.Load {
         func checked(_ option: String, _ value: Double) throws -> Double {
@@ -92,7 +108,7 @@ struct PlanCommand: ParsableCommand {
 
     private func machine(of plan: Sizing) -> String {
         "\(Words.several(Sizing.cores(nodes: plan.nodes), "core")), \(whole(plan.memoryBytes / 1e9)) GB of memory and "
-            + "\(max(10, whole(plan.diskBytes / 1e9))) GB of SSD"
+            + "\(diskGigabytes(of: plan)) GB of SSD"
     }
 
     private func report(ofOne plan: Sizing, peak: String) -> String {

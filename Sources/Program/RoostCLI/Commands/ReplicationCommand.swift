@@ -24,16 +24,22 @@ struct ReplicationCommand: AsyncParsableCommand {
     var force = false
     @Flag(help: "Return at once instead of waiting.")
     var noWait = false
+    @OptionGroup var confirmation: Confirmation
     @OptionGroup var options: AdminOptions
 
     func run() async throws {
         let request = Request(replication: copies, force: force)
-        _ = try await options.with { try await $0.post("/admin/replication", encoding: request) }
-        Console.out(ClusterConfig.durabilityWarning(replication: copies) ?? "replication is \(copies)")
-        Console.out("put \"replication\": \(copies) into every cluster.json; the nodes need no restart")
+        let ring = try? await options.with { try await $0.get("/admin/cluster")["ring"] }
+        if let present = ring?["replication"]?.intValue, (1..<max(present, 1)).contains(copies) {
+            try confirmation.ask("This deletes copies, so that \(copies) of the \(present) remain.")
+        }
+        let answer = try await options.with { try await $0.post("/admin/replication", encoding: request) }
+        options.show(answer, [])
+        options.remark(ClusterConfig.durabilityWarning(replication: copies) ?? "replication is \(copies)")
+        options.remark("put \"replication\": \(copies) into every cluster.json; the nodes need no restart")
         guard !noWait else { return }
         var hasBegun = false
-        try await RingProgress.follow {
+        try await RingProgress.follow(options) {
             let overview = try await options.with { try await $0.get("/admin/overview") }
             guard let picture = ClusterPicture(overview: overview) else { return ("waiting for the cluster", false) }
             // The first responses may still show the replication from before the change.

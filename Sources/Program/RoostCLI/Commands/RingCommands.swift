@@ -17,9 +17,9 @@ struct LeaveCommand: AsyncParsableCommand {
     @OptionGroup var options: AdminOptions
 
     func run() async throws {
-        _ = try await options.with { try await $0.post("/admin/leave", ["node_id": node]) }
-        Console.out("\(node) is leaving: its replicas move to the other nodes")
-        if let line = try? await options.with({ try await RingProgress.copies($0) }) { Console.out(line) }
+        let answer = try await options.with { try await $0.post("/admin/leave", ["node_id": node]) }
+        options.show(answer, ["\(node) is leaving: its replicas move to the other nodes"])
+        if let line = try? await options.with({ try await RingProgress.copies($0) }) { options.remark(line) }
         if !noWait { try await RingProgress.wait(for: node, options) }
     }
 }
@@ -40,11 +40,15 @@ struct RemoveCommand: AsyncParsableCommand {
     var force = false
     @Flag(help: "Return at once instead of waiting.")
     var noWait = false
+    @OptionGroup var confirmation: Confirmation
     @OptionGroup var options: AdminOptions
 
     func run() async throws {
-        _ = try await options.with { try await $0.post("/admin/remove", ["node_id": node, "force": "\(force)"]) }
-        Console.out("\(node) is removed: other nodes get its replicas")
+        try confirmation.ask("This removes \(node) for good. It can never come back with its data.")
+        let answer = try await options.with {
+            try await $0.post("/admin/remove", ["node_id": node, "force": "\(force)"])
+        }
+        options.show(answer, ["\(node) is removed: other nodes get its replicas"])
         if !noWait { try await RingProgress.wait(for: node, options) }
     }
 }
@@ -52,20 +56,25 @@ struct RemoveCommand: AsyncParsableCommand {
 /// What the operator sees while replicas move.
 enum RingProgress {
     private static let beat = Duration.milliseconds(500)
+    private static let beatsUntilStuck = 60
 
     /// Until the node is out of the ring and every partition is where it should be, as far as those asked know.
     static func wait(for node: String, _ options: AdminOptions) async throws {
-        try await follow { try await look(at: node, options) }
+        try await follow(options) { try await look(at: node, options) }
     }
 
-    /// Prints each new line until the last.
-    static func follow(_ look: () async throws -> (line: String, isDone: Bool)) async throws {
-        var said = ""
+    /// Shows each line as progress, and prints the last. A line that lasts is printed too, because it says what the
+    /// change is waiting for.
+    static func follow(_ options: AdminOptions, _ look: () async throws -> (line: String, isDone: Bool)) async throws {
+        var shown = ""
+        var repeats = 0
         while true {
             let (line, isDone) = try await look()
-            if line != said { Console.out(line) }
-            said = line
-            if isDone { return }
+            if isDone { return options.remark(line) }
+            repeats = line == shown ? repeats + 1 : 0
+            shown = line
+            if repeats == beatsUntilStuck { Console.note(line) }
+            if repeats < beatsUntilStuck { Console.progress(line) }
             try await Task.sleep(for: beat)
         }
     }

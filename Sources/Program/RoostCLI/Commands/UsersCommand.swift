@@ -29,6 +29,9 @@ struct AdminOptions: ParsableArguments {
     func show(_ value: JSONValue, _ lines: [String]) {
         for line in json ? [Console.json(value)] : lines { Console.out(line) }
     }
+
+    /// Prints a line for people. With `--json` it goes to standard error, so that the output stays valid JSON.
+    func remark(_ line: String) { if json { Console.note(line) } else { Console.out(line) } }
 }
 
 private struct CreateUser: AsyncParsableCommand {
@@ -249,11 +252,16 @@ private struct DeleteUser: AsyncParsableCommand {
     @OptionGroup var account: NamedAccount
     @Flag(help: "Also delete all of its messages, for everybody.")
     var removeMessages: Bool = false
+    @OptionGroup var confirmation: Confirmation
     @OptionGroup var options: AdminOptions
 
     func run() async throws {
         let query: String = "?messages=" + (removeMessages ? "remove" : "keep")
-        try await account.change("deleted", options, followsLink: false) { try await $0.delete($1 + query) }
+        try await account.change("deleted", options, followsLink: false) { client, path in
+            let name = account.username ?? account.userID ?? "the account"
+            try confirmation.ask("This deletes \(name)\(removeMessages ? " and all of their messages" : "") for good.")
+            return try await client.delete(path + query)
+        }
     }
 }
 

@@ -18,7 +18,7 @@ struct WebSocketCommand: AsyncParsableCommand {
             and every unread message is printed.
             """)
 
-    @Option(help: "The user. Uses the token of their last login.")
+    @Option(name: [.long, .customLong("username")], help: "The user. Uses the token of their last login.")
     var user: String
 
     @Option(help: "The user's id, to check that the token belongs to it.")

@@ -26,6 +26,11 @@ struct Finding: Equatable {
 
     var lines: String { "\(severity.rawValue)  \(text)" + (remedy.map { Self.indent + $0 } ?? "") }
 
+    /// The finding as `--json` shows it.
+    func fields(in section: String) -> [String: String] {
+        ["section": section, "level": "\(severity)", "text": text, "remedy": remedy].compactMapValues(\.self)
+    }
+
     func warn(if condition: Bool = true, _ remedy: String) -> Finding { condition ? with(.warning, remedy) : self }
     func fail(if condition: Bool = true, _ remedy: String) -> Finding { condition ? with(.failure, remedy) : self }
 

@@ -44,7 +44,9 @@ package struct ConfigOptions: ParsableArguments, Sendable {
 
     package func load(for reader: ConfigFile.Reader = .node) throws -> ClusterConfig {
         guard named != nil || isInstalled || FileManager.default.fileExists(atPath: path) else {
-            throw Failure("there is no cluster.json here or in /etc/roost: name the file with --config", .configuration)
+            throw Failure(
+                "there is no cluster.json here or in /etc/roost: name the file with --config, "
+                    + "or begin with the one in the root of Roost's repository or tarball", .configuration)
         }
         return try ConfigFile.load(path: path, for: reader)
     }

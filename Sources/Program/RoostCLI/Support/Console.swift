@@ -1,13 +1,28 @@
 internal import Foundation
 internal import RoostSystem
+internal import Synchronization
 
 /// Standard output and error, a line at a time. Lines of several threads do not mix.
 package enum Console {
+    private static let isShowingProgress = Atomic<Bool>(false)
+
     static func error(_ line: String) { note("roost: \(line)") }
-    package static func note(_ line: String) { write(harmless(line) + "\n", to: 2) }
-    package static func out(_ line: String) { write(harmless(line) + "\n", to: 1) }
-    /// On a terminal, one line that is written over.
-    package static func progress(_ line: String) { if isatty(2) == 1 { write("\r\u{1b}[K\(line)", to: 2) } }
+    package static func note(_ line: String) { writeLine(line, to: 2) }
+    package static func out(_ line: String) { writeLine(line, to: 1) }
+
+    /// Shows a line on a terminal until the next one replaces it, and elsewhere does nothing. An empty line clears it.
+    package static func progress(_ line: String) {
+        guard isatty(2) == 1, isShowingProgress.exchange(!line.isEmpty, ordering: .relaxed) || !line.isEmpty else {
+            return
+        }
+        write("\r\u{1b}[K\(harmless(line, inOneLine: true))", to: 2)
+    }
+
+    private static func writeLine(_ line: String, to descriptor: Int32) {
+        if isShowingProgress.load(ordering: .relaxed) { progress("") }
+        write(harmless(line) + "\n", to: descriptor)
+    }
+
     package static func out(_ bytes: [UInt8]) { write(bytes, to: 1) }
 
     /// Whether somebody is there to see a question and to answer it.

@@ -10,11 +10,16 @@ struct DataOptions: ParsableArguments {
 
     @OptionGroup var admin: AdminAccess
 
-    func with<Value>(onlyReads: Bool = false, _ body: (DataClient) async throws -> Value) async throws -> Value {
+    /// - Parameter activity: the name under which the bytes are counted on a terminal, if they are to be.
+    func with<Value>(
+        onlyReads: Bool = false, showing activity: String? = nil, _ body: (DataClient) async throws -> Value
+    ) async throws -> Value {
         guard rate >= 0.01 else { throw Failure("--rate must be at least 0.01", .usage) }
+        let progress = activity.map(TransferProgress.init)
+        defer { Console.progress("") }
         return try await DataClient.with(
             { [admin] in try admin.endpoints() }, tls: admin.config.tls(), bytesPerSecond: rate * 1e6,
-            onlyReads: onlyReads, body)
+            onlyReads: onlyReads, onTransfer: { progress?.add(bytes: $0) }, body)
     }
 }
 
@@ -40,7 +45,7 @@ extension DataClient {
     ///   long backup comes back with a new one.
     package static func with<Value>(
         _ endpoints: @escaping @Sendable () throws -> [AdminEndpoint], tls: ClientTLS? = nil, bytesPerSecond: Double,
-        onlyReads: Bool = false, expectsCluster: Bool = false,
+        onlyReads: Bool = false, expectsCluster: Bool = false, onTransfer: @escaping @Sendable (Int) -> Void = { _ in },
         _ body: (DataClient) async throws -> Value
     ) async throws -> Value {
         let first = try endpoints()
@@ -65,6 +70,7 @@ extension DataClient {
                     if answer.status == 401, used.token == nil {
                         throw Refusal(status: 401, detail: used.problem ?? AdminEndpoint.generalAdvice)
                     }
+                    onTransfer((bytes?.count ?? 0) + answer.body.count)
                     return (status: answer.status, body: answer.body)
                 }
             }

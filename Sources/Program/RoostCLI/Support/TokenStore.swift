@@ -46,7 +46,12 @@ struct TokenStore {
             "\(user) is not logged in at \(servers[0]): roost login --username \(user) --password …", .noPermission)
     }
 
-    func save(_ entry: Entry) throws {
+    func save(_ entry: Entry) throws { try replace(entry, with: [entry]) }
+
+    func remove(_ entry: Entry) throws { try replace(entry, with: []) }
+
+    /// Replaces what is stored for the entry's user and cluster.
+    private func replace(_ entry: Entry, with added: [Entry]) throws {
         do {
             try FileManager.default.createDirectory(
                 atPath: directory, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
@@ -59,7 +64,7 @@ struct TokenStore {
         defer { close(lock) }
         flock(lock, LOCK_EX)
         var entries = read().filter { $0.username != entry.username || !Self.overlap($0.servers, entry.servers) }
-        entries.append(entry)
+        entries += added
         let data = try JSONEncoder().encode(Array(entries.suffix(Self.maxEntries)))
         let temporary = path + ".\(getpid())"
         unlink(temporary)

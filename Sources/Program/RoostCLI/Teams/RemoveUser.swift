@@ -15,6 +15,7 @@ struct RemoveUser: AsyncParsableCommand {
     var keepHooks: Bool = false
     @Flag(help: "Only print what they would lose.")
     var dryRun: Bool = false
+    @OptionGroup var confirmation: Confirmation
     @OptionGroup var options: AdminOptions
 
     func run() async throws {
@@ -28,6 +29,7 @@ struct RemoveUser: AsyncParsableCommand {
         try await account.change("removed", options) { client, path in
             let counts = try await client.get(path + "/removal")
             if !options.json { for line in describe(counts) { Console.out(line) } }
+            try confirmation.ask("Enabling the account again brings back only the default groups.")
             let response = try await client.post(path + "/removal", encoding: ["keep_hooks": keepHooks])
             if response["status"]?.stringValue == "removing" {
                 Console.note("the account is disabled, and the cluster finishes the rest by itself")
