@@ -3,14 +3,18 @@
 // It needs Debian's fonts-roboto, so that the pictures have the font of an Android phone.
 //   ROOST=.build/release/roost Web/screenshots.mjs
 import { execFileSync, spawn } from 'node:child_process'
-import { writeFile } from 'node:fs/promises'
+import { once } from 'node:events'
+import { readFile, writeFile } from 'node:fs/promises'
+import process from 'node:process'
 import { setTimeout as pause } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
 import { Roost } from '../Clients/JavaScript/client.js'
 import { Cluster, binary } from '../Clients/JavaScript/test/support/cluster.js'
-import { Browser, Key } from './chat/tests/support/browser.js'
+import { setUpTeam } from '../Clients/JavaScript/test/support/teams.js'
+import { Browser, Key, PHONE } from './chat/tests/support/browser.js'
 
 const PASSWORD = 'correct horse battery'
-const LOAD = ['bench', '--pairs', '20', '--rate', '200', '--duration', '90']
+const LOAD = ['bench', '--pairs', '20', '--rate', '200', '--duration', '60']
 const FONT = 'Roboto'
 
 if (!execFileSync('fc-list', [FONT]).length) throw new Error(`${FONT} is missing: apt install fonts-roboto`)
@@ -23,6 +27,7 @@ try {
 } finally {
   await cluster.stop()
 }
+await shop()
 
 async function chat() {
   const names = ['Alice Moreau', 'Ben Okafor', 'Chloe Lind', 'Daniel Reyes', 'Emma Sato']
@@ -44,6 +49,16 @@ async function chat() {
       writer.keystroke()
       await browser.see('roost-view header', 'typing')
     })
+    await resize(browser, PHONE.width, PHONE.height, 1)
+    await photograph(browser, 'phone', () => browser.see('roost-view header'), ['light'])
+    await setUpTeam(cluster, { name: 'Acme', username: 'alice' })
+    await resize(browser, 1_280)
+    await browser.click('.team-bar button', 'Manage team')
+    await browser.click('summary', 'People')
+    await photograph(browser, 'team', () => browser.see('dialog .person', 'Emma Sato'), ['light'])
+    // The team has closed registration, which the dashboard's load needs.
+    await alice.login('alice', PASSWORD)
+    await alice.team.update({ registration: 'open' })
   } finally {
     await browser.close()
     await Promise.all([alice, ben, chloe, daniel, emma].map(person => person.close()))
@@ -85,16 +100,15 @@ async function talkElsewhere(alice, ben, daniel, emma) {
   await direct.send('Can you have a look before Monday?')
 }
 
-/** A cluster at work that has just lost a node, and got it back. */
+/** A cluster at work, with a backup. */
 async function dashboard() {
+  execFileSync(binary, ['backup', '--to', 'backups'], { cwd: cluster.directory })
   const load = spawn(binary, [...LOAD, '--servers', cluster.urls.join()], { stdio: ['ignore', 'ignore', 'inherit'] })
   const browser = await open(cluster.dashboardURL(0), 1120)
   try {
-    await pause(30_000) // The charts need something to show.
-    cluster.kill(1)
-    // After a quick restart, the other nodes may never have missed it.
-    await browser.until(() => /node-2 (is back|has started again)/.test(document.querySelector('.happened').innerText))
-    await pause(20_000)
+    await pause(40_000) // The charts need something to show.
+    // The picture ends below the nodes, so that no diagram is cut in half.
+    await resize(browser, 1120, await browser.run(() => Math.floor($('.beside').getBoundingClientRect().top)))
     await photograph(browser, 'dashboard', () => browser.see('main h1', 'All is well'))
   } finally {
     await browser.close()
@@ -102,11 +116,41 @@ async function dashboard() {
   }
 }
 
-/** A page of so many CSS pixels; all pictures have the same size. */
+/** The shop of the tutorial, in which Ann has asked a question and Support has answered. */
+async function shop() {
+  const [folder, url] = [new URL('../docs/guide/shop/', import.meta.url), 'http://127.0.0.1:23529']
+  const { auth, hooks: [hook] } = JSON.parse(await readFile(new URL('cluster.json', folder), 'utf8'))
+  const own = await Cluster.start(23_520, { nodes: 1, config: { auth, hooks: [{ ...hook, url: `${url}/webhook` }] } })
+  const key = execFileSync(binary, ['apikeys', 'create', '--name', 'shop'], { cwd: own.directory, encoding: 'utf8' })
+  const server = spawn(process.execPath, [fileURLToPath(new URL('shop.mjs', folder))],
+    { cwd: own.directory, env: { ROOST_KEY: key.trim() }, stdio: ['ignore', 'pipe', 'inherit'] })
+  await once(server.stdout, 'data')
+  const getToken = async () => (await fetch(`${url}/chat-token`, { headers: { cookie: 'user=support' } })).text()
+  const support = new Roost({ nodes: own.urls, getToken })
+  const browser = await open(url, 800)
+  try {
+    await resize(browser, 800, 720, 1)
+    await browser.click('button', 'Ann')
+    await browser.reach('textarea')
+    await browser.send('Do you have jasmine tea?')
+    await support.connect()
+    await (await support.openDirect('shop:42')).send('Yes, a fresh batch came in this morning.')
+    await photograph(browser, 'shop', () => browser.see('roost-message', 'fresh batch'), ['light'])
+  } finally {
+    server.kill()
+    await Promise.all([browser.close(), support.close()])
+    await own.stop()
+  }
+}
+
+/** Sets the page's size in CSS pixels. Unless a scale is given, its picture is 1,280 pixels wide. */
+function resize(browser, width, height = width * 0.625, deviceScaleFactor = 1_280 / width) {
+  return browser.devTools('Emulation.setDeviceMetricsOverride', { width, height, deviceScaleFactor, mobile: false })
+}
+
 async function open(address, width) {
   const browser = await Browser.open(address)
-  const size = { width, height: width * 0.625, deviceScaleFactor: 1_280 / width, mobile: false }
-  await browser.devTools('Emulation.setDeviceMetricsOverride', size)
+  await resize(browser, width)
   await browser.devTools('Emulation.setScrollbarsHidden', { hidden: true })
   await browser.run(font => {
     document.body.style.fontFamily = font
@@ -116,8 +160,9 @@ async function open(address, width) {
 }
 
 /** By day and by night. */
-async function photograph(browser, name, prepare) {
-  for (const [scheme, file] of [['light', name], ['dark', `${name}-dark`]]) {
+async function photograph(browser, name, prepare, schemes = ['light', 'dark']) {
+  for (const scheme of schemes) {
+    const file = scheme === 'dark' ? `${name}-dark` : name
     const features = [{ name: 'prefers-color-scheme', value: scheme }]
     await browser.devTools('Emulation.setEmulatedMedia', { features })
     await prepare()

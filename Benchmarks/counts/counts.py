@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Counts what three nodes do for each message, beyond what they do when idle.
 
-Counts show a gain that is too small for a clock. docs/internals/benchmarks.md explains the operations and the columns.
+Counts show a gain that is too small for a clock. Benchmarks/README.md explains the operations and the columns.
 """
 
 import argparse

@@ -1,4 +1,4 @@
-// Breaks the node that people use, and times what their SDKs show. See docs/internals/benchmarks.md.
+// Breaks the node that people use, and times what their SDKs show. See Benchmarks/README.md.
 
 import process from 'node:process'
 import { setTimeout as pause } from 'node:timers/promises'

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures what the nodes do for the visits and messages of real clients. Each checkout's build gets its own SDK.
 
-docs/internals/benchmarks.md explains the steps and the figures.
+Benchmarks/README.md explains the steps and the figures.
 """
 
 import argparse

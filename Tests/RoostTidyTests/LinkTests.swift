@@ -76,7 +76,9 @@ import Testing
 
     @Test func everyPageIsInTheContents() throws {
         let contents = try SourceTree.text("docs/README.md")
-        for page in Self.pages(in: "docs") where page != "README.md" && !contents.contains("](\(page))") {
+        let folder = "internals/decisions/"
+        let records = try SourceTree.text("docs/\(folder)README.md").replacing("](", with: "](\(folder)")
+        for page in Self.pages(in: "docs") where page != "README.md" && !(contents + records).contains("](\(page))") {
             Issue.record("docs/README.md does not list \(page)")
         }
     }

@@ -1,4 +1,4 @@
-# See docs/operating/installing.md#kubernetes.
+# See docs/operating/containers.md#kubernetes.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [roost.yaml]

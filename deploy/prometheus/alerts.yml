@@ -8,7 +8,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} does not answer"
-          runbook: docs/operating/running.md#a-node-is-down
+          runbook: docs/operating/troubleshooting.md#a-node-is-down
 
       - alert: RoostClusterDown
         expr: max by (cluster) (up{job="roost"}) == 0
@@ -16,7 +16,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "No node of {{ $labels.cluster }} answers"
-          runbook: docs/operating/running.md#a-node-is-down
+          runbook: docs/operating/troubleshooting.md#a-node-is-down
 
       - alert: RoostPartitionsWithoutLeader
         expr: max by (cluster) (roost_partitions) - sum by (cluster) (max by (cluster, partition) (roost_raft_leader)) > 0
@@ -24,7 +24,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} partitions of {{ $labels.cluster }} have no leader"
-          runbook: docs/operating/running.md#sends-fail
+          runbook: docs/operating/troubleshooting.md#sends-fail
 
       - alert: RoostSendsFailing
         expr: sum by (cluster) (rate(roost_sends_unavailable_total[2m])) > 0
@@ -32,7 +32,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Sends to {{ $labels.cluster }} time out"
-          runbook: docs/operating/running.md#sends-fail
+          runbook: docs/operating/troubleshooting.md#sends-fail
 
       - alert: RoostLinkDown
         expr: roost_link_up == 0
@@ -40,7 +40,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} cannot reach {{ $labels.peer }}"
-          runbook: docs/operating/running.md#the-network-is-unreliable
+          runbook: docs/operating/troubleshooting.md#the-network-is-unreliable
 
       - alert: RoostLinkRelayed
         expr: roost_link_relayed == 1 and roost_link_up == 1
@@ -48,7 +48,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The link from {{ $labels.instance }} to {{ $labels.peer }} does not answer in time"
-          runbook: docs/operating/running.md#the-network-is-unreliable
+          runbook: docs/operating/troubleshooting.md#the-network-is-unreliable
 
       - alert: RoostFrequentElections
         expr: increase(roost_elections_total[5m]) > 5
@@ -56,7 +56,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} keeps standing for election"
-          runbook: docs/operating/running.md#the-network-is-unreliable
+          runbook: docs/operating/troubleshooting.md#the-network-is-unreliable
 
       - alert: RoostReplicasUnfilled
         expr: roost_replicas_unfilled > 0
@@ -64,7 +64,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has {{ $value }} replicas without a vote"
-          runbook: docs/operating/running.md#a-replica-is-behind
+          runbook: docs/operating/troubleshooting.md#a-replica-is-behind
 
       - alert: RoostOverloaded
         expr: quantile_over_time(0.5, roost_core_loop_lag_worst_seconds[5m]) > 0.1
@@ -72,7 +72,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The event loop of {{ $labels.instance }} runs late"
-          runbook: docs/operating/running.md#a-node-is-overloaded
+          runbook: docs/operating/troubleshooting.md#a-node-is-overloaded
 
       - alert: RoostOpenFilesHigh
         expr: process_open_fds{job="roost"} / process_max_fds > 0.8
@@ -80,7 +80,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is close to its limit of open files"
-          runbook: docs/operating/running.md#a-node-is-overloaded
+          runbook: docs/operating/troubleshooting.md#a-node-is-overloaded
 
       - alert: RoostDiskStalled
         expr: roost_storage_stalled == 1
@@ -88,7 +88,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The disk of {{ $labels.instance }} hangs or is very slow"
-          runbook: docs/operating/running.md#a-disk-hangs
+          runbook: docs/operating/troubleshooting.md#a-disk-hangs
 
       - alert: RoostDiskSlow
         expr: histogram_quantile(0.9, rate(roost_commit_seconds_bucket[5m])) > 0.1
@@ -96,7 +96,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Commits on {{ $labels.instance }} take {{ $value | humanizeDuration }}"
-          runbook: docs/operating/running.md#a-disk-is-slow-or-full
+          runbook: docs/operating/troubleshooting.md#a-disk-is-slow-or-full
 
       - alert: RoostDiskAlmostFull
         expr: roost_disk_free_bytes / roost_disk_size_bytes < 0.1
@@ -104,7 +104,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The disk of {{ $labels.instance }} has {{ $value | humanizePercentage }} left"
-          runbook: docs/operating/running.md#a-disk-is-slow-or-full
+          runbook: docs/operating/troubleshooting.md#a-disk-is-slow-or-full
 
       - alert: RoostDiskFull
         expr: roost_storage_full == 1
@@ -112,14 +112,14 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} cannot write"
-          runbook: docs/operating/running.md#a-disk-is-slow-or-full
+          runbook: docs/operating/troubleshooting.md#a-disk-is-slow-or-full
 
       - alert: RoostDamageFound
         expr: increase(roost_storage_damaged_rows_total[1h]) > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} found damaged rows"
-          runbook: docs/operating/running.md#data-is-damaged
+          runbook: docs/operating/troubleshooting.md#data-is-damaged
 
       - alert: RoostDamageUnrepaired
         expr: roost_storage_waiting_rows > 0
@@ -127,14 +127,14 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "No replica has repaired {{ $value }} rows of {{ $labels.instance }}"
-          runbook: docs/operating/running.md#data-is-damaged
+          runbook: docs/operating/troubleshooting.md#data-is-damaged
 
       - alert: RoostInternalErrors
         expr: increase(roost_internal_errors_total[1h]) > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} logged an internal error"
-          runbook: docs/operating/running.md#when-something-is-wrong
+          runbook: docs/operating/troubleshooting.md#when-something-is-wrong
 
       - alert: RoostNeedsOperator
         expr: roost_problems > 0
@@ -142,7 +142,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has a problem that it cannot solve: run roost doctor"
-          runbook: docs/operating/running.md#when-something-is-wrong
+          runbook: docs/operating/troubleshooting.md#when-something-is-wrong
 
       - alert: RoostClockWrong
         expr: abs(roost_clock_skew_seconds) > 1
@@ -150,7 +150,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The clock of {{ $labels.instance }} is off by {{ $value | humanizeDuration }}"
-          runbook: docs/operating/running.md#a-clock-is-wrong
+          runbook: docs/operating/troubleshooting.md#a-clock-is-wrong
 
       - alert: RoostCertificateExpiring
         expr: roost_certificate_expiry_timestamp_seconds - time() < 14 * 86400
@@ -158,7 +158,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The {{ $labels.kind }} certificate of {{ $labels.instance }} has less than 14 days left"
-          runbook: docs/operating/running.md#certificates
+          runbook: docs/operating/troubleshooting.md#certificates
 
       - alert: RoostWebhookPaused
         expr: max by (cluster, hook) (roost_hook_paused) == 1
@@ -166,7 +166,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Webhook {{ $labels.hook }} is paused"
-          runbook: docs/operating/running.md#a-webhook-is-behind
+          runbook: docs/operating/troubleshooting.md#a-webhook-is-behind
 
       - alert: RoostWebhookFailing
         expr: sum by (cluster, hook) (rate(roost_hook_failures_total[5m])) > 0
@@ -174,7 +174,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Webhook {{ $labels.hook }} keeps failing"
-          runbook: docs/operating/running.md#a-webhook-is-behind
+          runbook: docs/operating/troubleshooting.md#a-webhook-is-behind
 
       - alert: RoostWebhookBehind
         expr: sum by (cluster, hook) (roost_hook_lag_entries) > 10000
@@ -182,7 +182,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Webhook {{ $labels.hook }} is {{ $value | humanize }} log entries behind"
-          runbook: docs/operating/running.md#a-webhook-is-behind
+          runbook: docs/operating/troubleshooting.md#a-webhook-is-behind
 
       - alert: RoostPushFailing
         expr: roost_push_alerts > 0
@@ -190,7 +190,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "APNs or FCM takes no pushes from {{ $labels.instance }}: run roost doctor"
-          runbook: docs/operating/running.md#pushes-fail
+          runbook: docs/operating/troubleshooting.md#pushes-fail
 
       - alert: RoostBackupOld
         expr: time() - max by (cluster) (roost_last_backup_timestamp_seconds != 0) > 2 * 86400
@@ -198,4 +198,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The last backup is {{ $value | humanizeDuration }} old"
-          runbook: docs/operating/running.md#the-backup-is-old
+          runbook: docs/operating/troubleshooting.md#the-backup-is-old

@@ -1,4 +1,4 @@
-# Needs "admin_host": "0.0.0.0" and an "admin_token" in the nodes' cluster.json: see docs/operating/running.md#alerts.
+# Needs "admin_host": "0.0.0.0" and an "admin_token" in the nodes' cluster.json: see docs/operating/monitoring.md#alerts.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

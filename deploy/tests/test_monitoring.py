@@ -48,8 +48,9 @@ TROUBLE = {
 
 class MonitoringTests(DeployTest):
     def test_each_alert_names_a_section_that_exists(self):
-        headings = re.findall(r"^#+ (.*)", (DEPLOY.parent / "docs/operating/running.md").read_text(), re.MULTILINE)
-        sections = re.findall(r"runbook: docs/operating/running.md#(.*)", RULES)
+        page = (DEPLOY.parent / "docs/operating/troubleshooting.md").read_text()
+        headings = re.findall(r"^#+ (.*)", page, re.MULTILINE)
+        sections = re.findall(r"runbook: docs/operating/troubleshooting.md#(.*)", RULES)
         self.assertEqual(len(sections), len(ALERTS))
         self.assertEqual(set(sections) - {heading.lower().replace(" ", "-") for heading in headings}, set())
 

@@ -1,4 +1,4 @@
-# Once it has signed up, show it to everybody as a bot: ./roost users mark-bot --username assistant
+# Once it has signed up, show it to everybody as a bot: roost users mark-bot --username assistant
 import asyncio
 import logging
 from collections.abc import AsyncIterator

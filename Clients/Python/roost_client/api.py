@@ -11,7 +11,7 @@ from .sign_in import SignIn
 
 
 class Api:
-    """Makes any call of docs/reference/client-protocol.md, also those for which this library has no method."""
+    """Makes any call of docs/reference/http-api.md, also those for which this library has no method."""
 
     def __init__(
         self,

@@ -11,7 +11,7 @@ Json: TypeAlias = bool | int | float | str | list[Any] | dict[str, Any] | None
 """Anything that JSON can express."""
 
 Frame: TypeAlias = dict[str, Any]
-"""A frame of the WebSocket. docs/reference/client-protocol.md describes them."""
+"""A frame of the WebSocket. docs/reference/sessions.md describes them."""
 
 MAX_FRAME = 65_536
 """Bytes, unless the `welcome` allows even less. A node closes the session if a frame is longer."""

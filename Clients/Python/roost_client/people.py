@@ -17,7 +17,7 @@ class People:
         return [User.of(user) for user in await self._api.get("/users", ids=",".join(users))]
 
     async def find(self, name: str) -> list[User]:
-        """By a part of a name, or `@username`. docs/reference/client-protocol.md says what matches."""
+        """By a part of a name, or `@username`. docs/reference/users.md says what matches."""
         return [User.of(user) for user in await self._api.get("/users", q=name)]
 
     async def all(self) -> AsyncIterator[User]:

@@ -6,7 +6,7 @@ import { Cluster } from './cluster.mjs'
 import { withoutLeftGroups } from './exceptions.mjs'
 import { sentencesOf, snapshotDifferences } from './snapshots.mjs'
 
-/** The properties that show only what docs/operating/backup.md says is lost, by the words of that page. */
+/** The properties that show only what docs/reference/export-format.md says is lost, by the words of that page. */
 const LOST = {
   'past changes of members and names': ['timeline'],
   'devices, so nobody has a last seen, and what was delivered shows as sent': [

@@ -20,7 +20,7 @@ export interface CallRecord {
   error?: Refusal
 }
 
-/** The `call` frame of docs/reference/client-protocol.md. */
+/** The `call` frame of docs/reference/live-updates.md. */
 export interface CallFrame {
   id: string
   conversation_id: string

@@ -1,6 +1,6 @@
 import { FakeCluster } from './fake-cluster.js'
 
-/** A cluster in memory that also knows the calls of docs/reference/client-protocol.md, without their deadlines. */
+/** A cluster in memory that also knows the calls of docs/reference/live-updates.md, without their deadlines. */
 export class CallingCluster extends FakeCluster {
   calls = new Map()
   blocked = []

@@ -36,7 +36,7 @@ package struct LocalAuthority: Sendable {
             guard !FileManager.default.fileExists(atPath: certificate) else {
                 throw CertificateError(
                     "\(certificate) exists, but not its key: put ca.key back, or create another CA in another directory "
-                        + "(--ca) and copy it to every node first, as docs/operating/running.md says under \"Another CA\""
+                        + "(--ca) and copy it to every node first, as docs/operating/cluster.md says under \"Another CA\""
                 )
             }
             try write(CertificateAuthority(name: name, days: days))

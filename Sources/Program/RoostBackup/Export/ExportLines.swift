@@ -7,7 +7,7 @@ internal import RoostHTTPServer
 internal import RoostModel
 internal import RoostProtocol
 
-/// One line of an export. docs/operating/backup.md describes the fields. Times are UNIX seconds.
+/// One line of an export. docs/reference/export-format.md describes the fields. Times are UNIX seconds.
 protocol ExportLine: LineFields, Encodable, Sendable {
     /// The value of the field `record`.
     static var record: String { get }

@@ -3,7 +3,7 @@ internal import Foundation
 internal import RoostSystem
 
 /// The commands that `roost` hands over to `roost-lab`, a second program that is installed in the same directory. See
-/// docs/internals/decisions/0027-roost-lab.md.
+/// docs/internals/decisions/0019-what-a-build-compiles.md.
 package enum LabCommand: String {
     case bench
     case simulate

@@ -2,7 +2,7 @@ package import NIOCore
 package import RoostCore
 
 /// The binary form of the frames between nodes: UInt32 length of what follows (big endian), UInt8 type, body.
-/// `docs/internals/peer-protocol.md` has every frame by its bytes.
+/// `docs/internals/peer-protocol.md` has the encodings, the version rules and the retired tags.
 package enum PeerFrameCodec {
     /// The versions of the protocol that this build speaks. A link uses the highest that both ends speak.
     package static let versions: ClosedRange<UInt16> = 6...7

@@ -76,7 +76,7 @@ extension StoredCommand {
     }
 }
 
-/// The first byte of an encoded command, and the command's name in the protocol's documents and test vectors. The byte
+/// The first byte of an encoded command, and the command's name in the test vectors. The byte
 /// is stored on disk, so never reuse a number, and take a new one when a command's fields change.
 package struct CommandTag: Sendable {
     let number: UInt8

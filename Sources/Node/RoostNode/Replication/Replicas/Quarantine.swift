@@ -106,14 +106,14 @@ final class Quarantine: NodePart {
                 """
                 \(me) has accepted writes that the leaders lack, and cannot follow them in \(count) of its \
                 partitions. Was a node started on an old copy of its data? Delete nothing, and see "Two histories" in \
-                docs/operating/running.md
+                docs/operating/recovery.md
                 """)
         }
         if let first = breaches.first {
             lines.append(
                 """
                 \(me) has stopped \(breachesByPartition.count) of its replicas, which failed an internal check \
-                (\(first)). Their data is unchanged. See "A replica has stopped" in docs/operating/running.md
+                (\(first)). Their data is unchanged. See "A replica has stopped" in docs/operating/troubleshooting.md
                 """)
         }
         return lines
