@@ -107,7 +107,7 @@ def test_logout_ends_the_token(team):
         ("start", "roost up"),
         ("version", "roost --version"),
         ("users lst", "roost users list"),
-        ("help nope", "roost --help"),
+        ("help banana", "roost --help"),
     ],
 )
 def test_a_mistyped_command_gets_advice(tmp_path, words, advice):
