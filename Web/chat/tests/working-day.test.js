@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { until } from '../../../Clients/JavaScript/test/support/clients.js'
 import { barriers, skip as noAxe } from './support/axe.js'
-import { Key, isPhone } from './support/browser.js'
+import { Key, PHONE, isPhone } from './support/browser.js'
 import { Scene, skip } from './support/scene.js'
 
 describe('a working day', { skip: skip || noAxe || isPhone, timeout: 600_000 }, () => {
@@ -35,6 +35,17 @@ describe('a working day', { skip: skip || noAxe || isPhone, timeout: 600_000 }, 
     await until(chat, () => chat.messages[0].reactions[0]?.count === 1 && chat.messages[0].poll.counts[0] === 1)
     await page.hover('.reactions button')
     await page.see(`[data-who="${scene.ann.me.name}"]`)
+  })
+
+  test('in a narrow window, the tools of a poll stand beside it', async () => {
+    await page.resize(PHONE)
+    const overlap = await page.run(() => {
+      const poll = $('.bubble:has(label)')
+      const tools = poll.parentElement.querySelector('.tools')
+      return poll.getBoundingClientRect().right - tools.getBoundingClientRect().left
+    })
+    await page.resize()
+    assert.ok(overlap <= 0, `${overlap} pixels overlap`)
   })
 
   test('keys format, a code block takes Enter, and codes become emoji', async () => {
