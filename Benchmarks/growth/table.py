@@ -507,6 +507,7 @@ NOT_RUN = {
         POST admin:/admin/leave, POST admin:/admin/remove, POST admin:/admin/replication""",
     "They use none of a cluster's data": """
         roost help, roost setup, roost certs init, roost certs issue, roost certs renew, roost certs show""",
+    "It only calls `POST /api/logout`, which is measured": "roost logout",
     "They are tools for testing, whose arguments say how much they do": """
         roost bench, roost simulate, roost torture""",
 }
