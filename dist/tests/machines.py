@@ -13,7 +13,7 @@ from support import DEPLOY, PATIENCE
 REPOSITORY = DEPLOY.parent
 PACKAGES = Path(os.environ.get("ROOST_PACKAGES", REPOSITORY / "dist/out")).resolve()
 DEBIAN = Path(os.environ.get("ROOST_DEBIAN", REPOSITORY / ".build/debian")).resolve()
-# `tools/install packaging` has downloaded Caddy and its dependencies there.
+# `tools/install packaging` has downloaded Caddy, coturn and their dependencies there.
 DEBS = Path(os.environ.get("ROOST_DEBS", REPOSITORY / ".build/tools/debs")).resolve()
 
 HOSTS = "127.0.0.1 localhost\n192.0.2.100 ca.test\n" + "".join(f"192.0.2.{n} chat{n}.test\n" for n in (1, 2, 3))
@@ -62,6 +62,34 @@ class Internet:
             mkdir -p home/.pki/nssdb
             certutil -d sql:home/.pki/nssdb -N --empty-password
             certutil -d sql:home/.pki/nssdb -A -n pebble -t C,, -i root.pem""")
+
+
+class Home:
+    """A private network behind a router with the address 192.0.2.20N. The router gives each destination another port, and
+    lets in only replies, so two homes cannot reach each other without a relay."""
+
+    def __init__(self, internet, number):
+        test = internet.test
+        router = start_namespaces(test, f"router{number}")
+        home = start_namespaces(test, f"home{number}")
+        self.enter = ["nsenter", "--net", "--mount", f"--wd={test.directory}", f"--target={home}"]
+        internet.shell(f"""
+            ip link add home{number} up master bridge0 type veth peer name wan netns {router}
+            nsenter --net --target {router} sh -ec '
+                ip link add lan up type veth peer name eth0 netns {home}
+                ip link set wan up
+                ip address add 192.0.2.20{number}/24 dev wan
+                ip address add 192.168.{number}.1/24 dev lan
+                echo 1 >/proc/sys/net/ipv4/ip_forward
+                nft add table nat
+                nft add chain nat out "{{ type nat hook postrouting priority srcnat; }}"
+                nft add rule nat out oifname wan masquerade fully-random'""")
+        test.execute(*self.enter, "sh", "-ec", f"""
+            mount --bind hosts /etc/hosts
+            ip link set lo up
+            ip link set eth0 up
+            ip address add 192.168.{number}.2/24 dev eth0
+            ip route add default via 192.168.{number}.1""")
 
 
 class Machine:
@@ -129,12 +157,15 @@ class Machine:
         caddyfile = self.root / "etc/caddy/Caddyfile"
         caddyfile.write_text(CADDY_OPTIONS + caddyfile.read_text())
 
+    def install_coturn(self):
+        self.install("/debs/coturn/*.deb")
+
     def state(self):
         """Describes all that setup may change: files with their times, the services' processes, and Caddy's reloads."""
         return self.shell("""
             find /etc /var/backups -printf '%p %u %m %s %T@\\n' | sort
             ls /var/lib/roost
-            systemctl show --property=Id,MainPID,ActiveState,ExecReload roost caddy roost-backup.timer""")
+            systemctl show --property=Id,MainPID,ActiveState,ExecReload roost caddy coturn roost-backup.timer""")
 
     def switch_off(self):
         """The cable goes first, so that nobody is told that a connection has ended."""

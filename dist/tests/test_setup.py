@@ -1,18 +1,18 @@
 """Follows the manual from a clean Debian to a chat over HTTPS on a phone. As root, like test_packages.py.
 
-Also needs pebble, certutil, Node and Chromium. ROOST_DEBS names another directory with Caddy and its dependencies.
+Also needs pebble, certutil, nft, Node and Chromium. ROOST_DEBS names another directory with the packages to install.
 """
 
 import re
 import subprocess
 
-from machines import DEBIAN, REPOSITORY, Internet, Machine
+from machines import DEBIAN, REPOSITORY, Home, Internet, Machine
 from support import PATIENCE, DeployTest, needs, needs_namespaces
 
 SETUP = "roost setup --domain chat1.test --team 'Акме 株式会社'"
 
 
-@needs("certutil", "chromedriver", "debootstrap", "ip", "node", "pebble", "pgrep", "systemd-nspawn")
+@needs("certutil", "chromedriver", "debootstrap", "ip", "nft", "node", "pebble", "pgrep", "systemd-nspawn")
 @needs_namespaces()
 class SetupTest(DeployTest):
     @classmethod
@@ -55,13 +55,15 @@ class SetupTest(DeployTest):
 
     def open_on_phones(self, link):
         """Starts the browsers, and returns once two people have chatted. They go on when `finish` is called."""
-        phones = subprocess.Popen(
-            [*self.internet.enter, "env", f"HOME={self.directory}/home", "ROOST_SCREEN=phone", "no_proxy=*", "node",
-             REPOSITORY / "Web/chat/tests/first-day.mjs", link],
-            stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
-        self.enterContext(phones)
+        phones = self.start_phones(self.internet, "first-day.mjs", link)
         self.assertEqual(phones.stdout.readline(), "chatting\n")
         return phones
+
+    def start_phones(self, network, script, *arguments):
+        return self.enterContext(subprocess.Popen(
+            [*network.enter, "env", f"HOME={self.directory}/home", "ROOST_SCREEN=phone", "no_proxy=*", "node",
+             REPOSITORY / "Web/chat/tests" / script, *arguments],
+            stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True))
 
     def finish(self, phones):
         phones.stdin.close()
@@ -86,6 +88,27 @@ class SetupTest(DeployTest):
             self.assertNotIn("#invite", self.expect_no_change(machine, command))
         team = 'curl -sf --oauth2-bearer "$(cat /var/lib/roost/data/admin-token)" localhost:9001/admin/team'
         self.assertIn("Акме 株式会社", machine.shell(team))
+
+    def test_two_colleagues_at_home_call_each_other(self):
+        machine = self.machine()
+        self.assertIn("Calls work only within one network, because coturn is not installed", machine.shell(SETUP))
+        machine.install_coturn()
+        self.assertIn("Calls use this machine's relay", machine.shell(SETUP))
+        self.expect_no_change(machine, SETUP)
+        self.expect_health(machine)
+        machine.shell("runuser -u nobody -- cat /etc/turnserver.conf /etc/roost/turn-secret", status=1)
+
+        phones = []
+        for number, name in enumerate(["bob", "ann"], 1):
+            machine.shell(f"roost users create --username {name} --password 'correct horse battery'")
+            home = Home(self.internet, number)
+            phones.append(self.start_phones(home, "call-from-home.mjs", "https://chat1.test", name))
+            self.assertEqual(phones[-1].stdout.readline(), "ready\n")
+        for phone in phones:
+            print("call", file=phone.stdin, flush=True)
+        self.assertEqual([phone.stdout.readline() for phone in phones], ["relayed\n"] * 2)
+        for phone in phones:
+            self.finish(phone)
 
     def test_refusals(self):
         machine = Machine(self.internet, 1)

@@ -31,7 +31,7 @@ describe('a call through the relay', { skip: skip || noCoturn || skipWithout('fi
     await bob.press('Answer')
     await all([ann, bob], phone => phone.receives('audio', 'video'))
     await all([ann, bob], phone => phone.seesVideo())
-    const ports = await ann.ports()
+    const ports = (await ann.candidates()).map(({ port }) => port)
     assert.deepEqual(ports.map(port => port > RELAY_PORT && port < RELAY_PORT + 40), [true, true], `${ports}`)
   })
 

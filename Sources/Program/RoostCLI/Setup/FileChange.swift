@@ -3,12 +3,14 @@ internal import Foundation
 
 /// A change that `roost setup` makes to a file. Writing the new text keeps a copy of the old file.
 struct FileChange: Equatable {
-    /// Says who can read the file if it is new. A file that exists keeps its owner and mode.
-    enum Access {
+    /// Says who can read the file if it is new. A file that exists keeps its owner and mode, except with `group`.
+    enum Access: Equatable {
         case everybody
         case owner
         /// Only the user that the node runs as can read the file.
         case node
+        /// Only root and this group can read the file.
+        case group(String)
     }
 
     private struct Permissions {
@@ -32,7 +34,7 @@ struct FileChange: Equatable {
         let copy = Self.unusedPath(beginningWith: target.path + ".before-setup")
         guard let former = FileManager.default.contents(atPath: target.path) else { throw Self.failure(path) }
         try Self.replace(copy, with: Array(former), permissions: permissions)
-        try Self.replace(target.path, with: Array(text.utf8), permissions: permissions)
+        try Self.replace(target.path, with: Array(text.utf8), permissions: groupPermissions() ?? permissions)
         return copy
     }
 
@@ -55,7 +57,15 @@ struct FileChange: Equatable {
                 throw Self.failure(folder)
             }
         }
-        try Self.replace(target.path, with: Array(text.utf8), permissions: permissions)
+        try Self.replace(target.path, with: Array(text.utf8), permissions: groupPermissions() ?? permissions)
+    }
+
+    private func groupPermissions() throws -> Permissions? {
+        guard case .group(let name) = access else { return nil }
+        guard let group = getgrnam(name)?.pointee else {
+            throw Failure("there is no group \(name) for \(path): install its package again", .configuration)
+        }
+        return Permissions(user: 0, group: group.gr_gid, mode: 0o640)
     }
 
     private static func permissions(of path: String) -> Permissions? {

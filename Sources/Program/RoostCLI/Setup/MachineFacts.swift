@@ -7,7 +7,7 @@ internal import RoostNode
 internal import RoostOperations
 internal import RoostSystem
 
-/// The locations of the Debian package's files, and of Caddy's configuration.
+/// The locations of the Debian package's files, and of Caddy's and coturn's configuration.
 enum SetupPaths {
     static let directory: String = "/etc/roost"
     static let cluster: String = directory + "/cluster.json"
@@ -15,6 +15,9 @@ enum SetupPaths {
     static let certificates: String = directory + "/tls"
     static let data: String = "/var/lib/roost/data"
     static let caddyfile: String = Caddy.directory + "/Caddyfile"
+    static let relayConfig: String = "/etc/turnserver.conf"
+    static let relayTemplate: String = "/usr/lib/roost/turnserver.conf"
+    static let relaySecret: String = directory + "/turn-secret"
 }
 
 /// Everything that `roost setup` finds out about a machine before it plans its steps. The default values describe a
@@ -41,10 +44,12 @@ struct MachineFacts {
     var node: UnitState = UnitState()
     var caddy: UnitState = UnitState()
     var backupTimer: UnitState = UnitState()
+    var relay: UnitState = UnitState()
 
     /// The contents of the files that setup may change, by path. A file that does not exist has no entry.
     var files: [String: String] = [:]
     var caddyfileChangedAt: Date?
+    var relayConfigChangedAt: Date?
     /// Whether this user may not read `/etc/roost`, so that a dry run must assume the package's files.
     var areFilesHidden: Bool = false
     /// The reasons why files that exist cannot be used.
@@ -55,9 +60,13 @@ struct MachineFacts {
     var usedDataDirectory: String?
     var certificateExpires: Date?
     var now: Date = Date(timeIntervalSince1970: 0)
+    /// A random text, for a relay that has no secret yet.
+    var newSecret: String = ""
 
     var resolved: [String: IPAddress] = [:]
     var addresses: Set<IPAddress> = []
+    /// The IPv4 address of the machine's public name. Behind NAT, it is not one of `addresses`.
+    var publicIPv4: IPAddress?
     /// The sockets of other programs that occupy a port which Caddy or the node needs.
     var conflicts: [Listener] = []
 
@@ -83,10 +92,11 @@ extension MachineFacts {
 
     /// Gathers the facts about this machine without changing anything.
     static func observe(for request: SetupRequest, node: InstalledNode) async -> MachineFacts {
-        var facts = MachineFacts(now: Date())
+        var facts = MachineFacts(now: Date(), newSecret: hex(randomBytes(32)))
         await facts.observeServices()
         facts.observeFiles(for: request)
         facts.observeNetwork(for: request)
+        if facts.relay.isInstalled { await facts.observeRelay(for: request) }
         if facts.node.isActive, !facts.areFilesHidden, await node.readinessProblem() == nil {
             facts.cluster = try? await node.state()
         }
@@ -108,6 +118,7 @@ extension MachineFacts {
         node = await Systemd.state(of: "roost.service")
         caddy = await Systemd.state(of: "caddy.service")
         backupTimer = await Systemd.state(of: "roost-backup.timer")
+        relay = await Systemd.state(of: "coturn.service")
         hasPackage = hasPackage && node.isInstalled
         hasCaddy = hasCaddy && caddy.isInstalled
     }
@@ -120,8 +131,7 @@ extension MachineFacts {
             certificateExpires = try? LeafCertificate.read(tls.certificate).expires
         }
         for path in paths where isFolder(path) != nil { read(path) }
-        let caddyfile = URL(fileURLWithPath: SetupPaths.caddyfile).resolvingSymlinksInPath().path
-        caddyfileChangedAt = try? FileManager.default.attributesOfItem(atPath: caddyfile)[.modificationDate] as? Date
+        caddyfileChangedAt = Self.modificationDate(of: SetupPaths.caddyfile)
         do {
             config =
                 files[SetupPaths.cluster] == nil
@@ -134,6 +144,19 @@ extension MachineFacts {
             let names = (try? FileManager.default.contentsOfDirectory(atPath: directory)) ?? []
             return names.contains { !["lost+found", AdminTokenFile.name].contains($0) }
         }
+    }
+
+    private mutating func observeRelay(for request: SetupRequest) async {
+        // Only root can read coturn's file, so another user's dry run assumes the package's.
+        for path in [SetupPaths.relayConfig, SetupPaths.relayTemplate] where access(path, R_OK) == 0 { read(path) }
+        relayConfigChangedAt = Self.modificationDate(of: SetupPaths.relayConfig)
+        let entries = await ProgramResult.of("getent", ["ahostsv4", request.domain]).text
+        publicIPv4 = IPAddress(String(entries.prefix { !$0.isWhitespace }))
+    }
+
+    private static func modificationDate(of path: String) -> Date? {
+        let target = URL(fileURLWithPath: path).resolvingSymlinksInPath().path
+        return try? FileManager.default.attributesOfItem(atPath: target)[.modificationDate] as? Date
     }
 
     private mutating func read(_ path: String) {

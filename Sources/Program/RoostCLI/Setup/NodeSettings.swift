@@ -21,7 +21,7 @@ struct NodeSettings {
     private let config: ClusterConfig
     private var editor: JSONEditor
 
-    init(_ request: SetupRequest, _ facts: MachineFacts, config: ClusterConfig) throws(Failure) {
+    init(_ request: SetupRequest, _ facts: MachineFacts, config: ClusterConfig, relay: RelaySettings) throws(Failure) {
         self.facts = facts
         self.config = config
         editor = JSONEditor(facts.clusterText)
@@ -36,6 +36,11 @@ struct NodeSettings {
         }
         if config.limits.passwordMin < Self.minPasswordLength {
             editor.set(["limits", "password_min"], to: "\(Self.minPasswordLength)")
+        }
+        if let urls = relay.urls, !urls.turn.allSatisfy((config.features.calls.turn?.urls ?? []).contains) {
+            editor.set(["calls", "stun"], to: Console.json(urls.stun))
+            editor.set(["calls", "turn", "urls"], to: Console.json(urls.turn))
+            editor.set(["calls", "turn", "secret"], to: Console.json(RelaySettings.secretReference))
         }
         needsRestart = change(SetupPaths.cluster, to: editor.text) || needsRestart
     }

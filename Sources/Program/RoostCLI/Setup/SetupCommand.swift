@@ -10,7 +10,8 @@ struct SetupCommand: AsyncParsableCommand {
         commandName: "setup", abstract: "Put the Debian package's node on the internet, behind Caddy with HTTPS.",
         discussion: """
             Run it as root. It configures the node and Caddy, starts both, turns on the nightly backup, and prints a \
-            link for the team's first admin. It checks before it changes anything, and can be run again.
+            link for the team's first admin. If coturn is installed, it becomes the relay for calls. The command \
+            checks before it changes anything, and can be run again.
 
             For one machine, use --domain. For three, run it once with a --machine for each, which writes their \
             bundles. Then run it on each machine with --bundle.
@@ -82,7 +83,7 @@ struct SetupCommand: AsyncParsableCommand {
             return
         }
         try plan.obstacles.refuse()
-        try await SetupRunner(request: request, node: node).perform(plan.steps)
+        try await SetupRunner(request: request, node: node).perform(plan)
     }
 }
 

@@ -22,6 +22,8 @@ struct SetupPlan {
 
     private(set) var steps: [Step] = []
     var obstacles: [Failure] = []
+    /// What the operator should know about calls afterwards.
+    private(set) var advice: [String] = []
     private let request: SetupRequest
     private let areFilesAssumed: Bool
 
@@ -30,8 +32,13 @@ struct SetupPlan {
         areFilesAssumed = facts.areFilesHidden
         obstacles = Self.obstacles(to: request, on: facts) + facts.fileProblems
         guard let config = facts.config else { return }
+        let relay = RelaySettings(domain: request.domain, facts, calls: config.features.calls)
         do {
-            plan(try NodeSettings(request, facts, config: config), facts)
+            let settings = try NodeSettings(request, facts, config: config, relay: relay)
+            // The relay's secret must be in its file before cluster.json refers to that.
+            steps = relay.steps
+            advice = relay.advice
+            plan(settings, facts)
             try checkRegistration(facts, config)
         } catch {
             obstacles.append(error)
@@ -70,7 +77,7 @@ struct SetupPlan {
     }
 
     private mutating func plan(_ settings: NodeSettings, _ facts: MachineFacts) {
-        steps = settings.changes.map(Step.write)
+        steps += settings.changes.map(Step.write)
         if !facts.node.isEnabled { steps.append(.systemctl("enable", unit: "roost")) }
         // An interrupted run may have left the node with its former settings.
         let isStale = facts.cluster.map { $0.clientURL != "https://\(request.domain)" } ?? false
@@ -127,6 +134,7 @@ extension SetupPlan {
             lines += ["==> \(change.path) <==", shown.joined(separator: "\n") + (isEnvironment ? "\n" : "")]
         }
         if !steps.isEmpty { lines += ["The steps:"] + steps.compactMap(describe).map { "  - \($0)" } + [""] }
+        if !advice.isEmpty { lines += advice + [""] }
         return lines + obstacles.preview
     }
 

@@ -10,10 +10,10 @@ struct SetupRunner {
     let request: SetupRequest
     let node: InstalledNode
 
-    func perform(_ steps: [SetupPlan.Step]) async throws {
+    func perform(_ plan: SetupPlan) async throws {
         var missing: [SetupBundle.Machine] = []
         var conclusion: [String] = []
-        for step in steps {
+        for step in plan.steps {
             switch step {
             case .write(let change): report(change, copy: try change.write())
             case .systemctl(let command, let unit): try await systemctl(command, unit)
@@ -25,7 +25,9 @@ struct SetupRunner {
             case .settleTeam, .backUp, .checkHandshakes: conclusion = waiting(for: missing)
             }
         }
-        for line in [""] + conclusion { Console.out(line) }
+        for lines in [plan.advice, conclusion] where !lines.isEmpty {
+            for line in [""] + lines { Console.out(line) }
+        }
     }
 
     private func report(_ change: FileChange, copy: String?) {

@@ -61,12 +61,12 @@ export class Phone {
   /** Waits until the other side's picture is drawn. */
   seesVideo() { return this.page.until(() => $('.call .remote:not([hidden])')?.videoWidth > 0) }
 
-  /** The ports of the two candidates that carry the media. Only Chromium tells them. */
-  ports() {
+  /** The two candidates that carry the media. Only Chromium tells them. */
+  candidates() {
     return this.page.run(async () => {
       const stats = await client.call.stats()
       const pair = stats.get([...stats.values()].find(({ type }) => type === 'transport').selectedCandidatePairId)
-      return [pair.localCandidateId, pair.remoteCandidateId].map(id => stats.get(id).port)
+      return [pair.localCandidateId, pair.remoteCandidateId].map(id => stats.get(id))
     })
   }
 
