@@ -1,4 +1,4 @@
 package enum Release {
     /// The only place that states the server's version. Packages take it from `roost --version`.
-    package static let version = "1.5.0"
+    package static let version = "2.0.0"
 }

@@ -14,7 +14,7 @@ extension ProcessSuite {
 
         @Test(
             "It opens, reads as it did, and takes new messages", .timeLimit(.minutes(10)),
-            arguments: ["1.0", "1.1", "1.2", "1.3", "1.4", "1.5"])
+            arguments: ["1.0", "1.1", "1.2", "1.3", "1.4", "1.5", "2.0"])
         func opens(release: String) async throws {
             let folder = releases.appending(path: release)
             if release == newRelease { try await KeptNode.record(into: folder) }
@@ -48,6 +48,7 @@ extension ProcessSuite {
                 if release.isAtLeast("1.3") { try await node.carryOnWithPrograms(kept["programs"]) }
                 if release.isAtLeast("1.4") { try await node.carryOnWithTeam(kept["team"]) }
                 if release.isAtLeast("1.5") { try await node.carryOnWithRemovalsAndLinks(kept["removals_and_links"]) }
+                if release.isAtLeast("2.0") { try await node.carryOnWithCompany(kept["company"]) }
                 let isMigrated = source != .backup && !release.isAtLeast("2.0")
                 #expect(node.cluster.local.child(0)?.errors.contains("migrated from format \(release)") == isMigrated)
                 #expect(node.cluster.logs.contains("damaged") == (source == .log), "\(node.cluster.logs)")
@@ -218,6 +219,7 @@ struct KeptNode {
             let programs = try await node.fillPrograms()
             let team = try await node.fillTeam()
             let removals = try await node.fillRemovalsAndLinks()
+            let company = try await node.fillCompany()
             // This is slow, so it comes before what must still be under way when the node stops.
             let (fields, questions): (String, [Question]) = try await node.fillThreadsAndCalls()
             let (ada, bob) = (try await cluster.account("ada"), try await cluster.account("bob"))
@@ -226,10 +228,10 @@ struct KeptNode {
             let file = try await node.fill(group, ada, bob)
             let (more, calls) = try await node.fillAccessAndAnswers()
             let activeCall: String = try await node.beginCall()
-            let asked = calls + questions + programs.questions + team.questions + removals.questions
+            let asked = calls + questions + programs.questions + team.questions + removals.questions + company.questions
             let answers = """
                 {"api_key":"\(node.key)","group":"\(group)","file":"\(file)","more":\(more),"programs":\(programs.kept),
-                "team":\(team.kept),"removals_and_links":\(removals.kept),
+                "team":\(team.kept),"removals_and_links":\(removals.kept),"company":\(company.kept),
                 "threads_and_calls":{\(fields),"call":\(activeCall)},"answers":[
                 \(try await node.answers(group, and: asked).joined(separator: ",\n"))
                 ]}
