@@ -65,6 +65,16 @@ def test_deleting_asks_only_on_a_terminal(team):
     assert is_deleted(ann) and is_deleted(bob)
 
 
+def test_a_new_password_is_typed_twice(team):
+    for words in "register --user cyd", "users create --username dan", "users reset-password --username dan":
+        for repeated, status, awaited in ("a typo", 64, "passwords differ"), (PASSWORD, 0, words.split()[-1]):
+            with terminal(team, *words.split(), status=status) as talk:
+                talk("", "Password: ")
+                talk(PASSWORD + "\n", "again: ")
+                talk(repeated + "\n", awaited)
+    team.run("login", "--user", "dan", "--password", PASSWORD)
+
+
 def test_long_work_shows_progress_only_on_a_terminal(team):
     team.user("Ann")
     (team.directory / "all.jsonl").write_text(team.run("export"))

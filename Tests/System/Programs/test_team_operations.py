@@ -33,7 +33,10 @@ def run(directory, *words, status=0, given=""):
 def terminal(team, *words, status=0):
     """Yields a function that types a text, and returns what is printed up to another."""
     ours, theirs = pty.openpty()
-    process = subprocess.Popen([ROOST, *words], cwd=team.directory, stdin=theirs, stdout=theirs, stderr=theirs)
+    # Without a session of its own, the command would ask for a password on the terminal that runs the tests.
+    process = subprocess.Popen(
+        [ROOST, *words], cwd=team.directory, stdin=theirs, stdout=theirs, stderr=theirs, start_new_session=True
+    )
     os.close(theirs)
 
     def talk(typed, awaited):

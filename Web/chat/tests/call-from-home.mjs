@@ -13,7 +13,7 @@ try {
   await phone.signIn({ username })
   if (username === 'ann') {
     await phone.page.run(async () => { await (await client.openDirect('bob')).send('Can we talk?') })
-    await phone.page.click('roost-conversation', 'Can we talk?')
+    await phone.page.click('roost-conversation', 'bob')
   }
   console.log('ready')
   await input.next()

@@ -6,7 +6,7 @@ internal import RoostModel
 struct RegisterCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(commandName: "register", abstract: "Create an account.")
 
-    @Option(help: "The account's name.")
+    @Option(name: [.long, .customLong("user")], help: "The account's name.")
     var username: String
     @OptionGroup var account: AccountOptions
     @OptionGroup var servers: ServerOptions
@@ -22,7 +22,7 @@ struct LoginCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "login", abstract: "Log in and keep the token for `roost ws` and `roost call`.")
 
-    @Option(help: "The account's name. Give either this or --link.")
+    @Option(name: [.long, .customLong("user")], help: "The account's name. Give either this or --link.")
     var username: String?
     @OptionGroup var account: AccountOptions
     @Option(help: "A code of your second factor, or a recovery code. If you need one, you are asked for it.")
@@ -51,7 +51,7 @@ struct LoginCommand: AsyncParsableCommand {
     private func logInWithPassword() async throws -> (username: String, answer: [UInt8]) {
         guard let username else { throw Failure("give --username, or --link with a signed-in device's code", .usage) }
         try require(deviceID == nil, "--device-id needs --link")
-        let fields = try account.fields(of: username)
+        let fields = try account.fields(of: username, isNew: false)
         let answer = try await RoostClient.with(servers.urls(others: false), tls: servers.configOptions.tls()) {
             try await TerminalLogin(client: $0, fields: fields).run(code: code)
         }
@@ -108,22 +108,30 @@ struct AccountOptions: ParsableArguments {
 
     /// Returns the body of a successful response.
     func ask(_ target: String, as username: String, _ servers: ServerOptions) async throws -> [UInt8] {
-        try await servers.call("POST", target, token: nil, body: Array(JSONEncoder().encode(fields(of: username))))
+        let body = try JSONEncoder().encode(fields(of: username, isNew: true))
+        return try await servers.call("POST", target, token: nil, body: Array(body))
     }
 
-    func fields(of username: String) throws -> [String: String] {
-        var body = ["username": username, "password": try Self.password(given: password)]
+    func fields(of username: String, isNew: Bool) throws -> [String: String] {
+        var body = ["username": username, "password": try Self.password(given: password, isNew: isNew)]
         if let role { body["role"] = role }
         return body
     }
 
     func show(_ answer: [UInt8], _ text: String) { Console.out(json ? String(decoding: answer, as: UTF8.self) : text) }
 
-    static func password(given: String?) throws -> String {
+    /// Returns the given password, or asks for one. A new password must be typed twice, because nobody sees a typo.
+    static func password(given: String?, isNew: Bool) throws -> String {
         if let given { return given }
-        guard isatty(0) == 1, let entered = getpass("Password: ") else {
-            throw Failure("--password is missing", .usage)
+        let entered = try readHidden("Password: ")
+        guard try !isNew || readHidden("The same again: ") == entered else {
+            throw Failure("the two passwords differ; nothing was changed", .usage)
         }
+        return entered
+    }
+
+    private static func readHidden(_ prompt: String) throws -> String {
+        guard isatty(0) == 1, let entered = getpass(prompt) else { throw Failure("--password is missing", .usage) }
         return String(cString: entered)
     }
 }

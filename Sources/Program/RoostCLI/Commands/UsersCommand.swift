@@ -52,7 +52,7 @@ private struct CreateUser: AsyncParsableCommand {
         guard !guest || role == "user" else {
             throw Failure("--guest: nobody can be both an admin and a guest", .usage)
         }
-        let password = try AccountOptions.password(given: password)
+        let password = try AccountOptions.password(given: password, isNew: true)
         try await options.with { client in
             let body: [String: JSONValue] = [
                 "username": .string(username), "password": .string(password), "role": .string(role),
@@ -239,7 +239,8 @@ private struct ResetPassword: AsyncParsableCommand {
 
     func run() async throws {
         try await account.change("reset the password of", options) { client, path in
-            try await client.post(path + "/password", ["password": AccountOptions.password(given: password)])
+            let password = try AccountOptions.password(given: password, isNew: true)
+            return try await client.post(path + "/password", ["password": password])
         }
     }
 }

@@ -2,7 +2,7 @@ internal import ArgumentParser
 
 /// The question of a command that cannot be undone. It is asked only on a terminal, so scripts need no flag.
 struct Confirmation: ParsableArguments {
-    @Flag(help: "Do not ask first.")
+    @Flag(help: "Do not ask first. Without a terminal, the command never asks.")
     var yes: Bool = false
 
     /// Throws unless the operator agrees.
