@@ -16,7 +16,9 @@ DEBIAN = Path(os.environ.get("ROOST_DEBIAN", REPOSITORY / ".build/debian")).reso
 # `tools/install packaging` has downloaded Caddy, coturn and their dependencies there.
 DEBS = Path(os.environ.get("ROOST_DEBS", REPOSITORY / ".build/tools/debs")).resolve()
 
-HOSTS = "127.0.0.1 localhost\n192.0.2.100 ca.test\n" + "".join(f"192.0.2.{n} chat{n}.test\n" for n in (1, 2, 3))
+# Chromium looks up the name of a relay with a final dot.
+HOSTS = "127.0.0.1 localhost\n192.0.2.100 ca.test\n" + "".join(
+    f"192.0.2.{n} chat{n}.test chat{n}.test.\n" for n in (1, 2, 3))
 CADDY_OPTIONS = "{\n\tacme_ca https://ca.test:14000/dir\n\tacme_ca_root /etc/ssl/acme.pem\n}\n"
 
 
