@@ -67,8 +67,8 @@ class Internet:
 
 
 class Home:
-    """A private network behind a router with the address 192.0.2.20N. The router gives each destination another port, and
-    lets in only replies, so two homes cannot reach each other without a relay."""
+    """A private network behind a router with the address 192.0.2.20N. The router gives each destination another port,
+    and lets in only replies, so two homes cannot reach each other without a relay."""
 
     def __init__(self, internet, number):
         test = internet.test

@@ -17,6 +17,7 @@ export function reports() {
   let loads = 0
   reload().catch(() => {})
   // The page stays open beside the chat, in which the admin may delete the message.
+  /** @type {() => void} */
   const stop = roost.on('gone', () => !part.isConnected ? stop() : part.hidden || reload().catch(() => {}))
   return part
 
