@@ -1,6 +1,7 @@
 import RoostChat
 import RoostCore
 import RoostModel
+import RoostProtocol
 import RoostSimulation
 import RoostStorage
 import RoostTesting
@@ -72,12 +73,14 @@ import Testing
         let sent = (1...3).map { ada.send(to: channel, "news \($0)") }
         #expect(scene.run(200) { _ in news.count == 3 && ada.accepted.count == 3 }, "no send is repeated")
         #expect(news.map(\.id) == sent)
-        scene.coolDown()
         let head = try #require(news.last).seq
+        #expect(world.propose(Command(MarkUnreadCommand(channel, of: bob.user, from: head))) == .done)
+        scene.coolDown()
         bob.session?.markRead(channel, head)
         scene.run(8_000)
         let found = try world.read(ConversationRead(channel, for: bob.user)).get()
         #expect(found?.reading?.readSeq == head)
+        #expect(found?.settings.unreadFrom == nil)
         world.expectWhole()
         return scene.mostRows
     }

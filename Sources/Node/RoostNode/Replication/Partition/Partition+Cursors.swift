@@ -11,9 +11,12 @@ extension Partition {
             return
         }
         cursors.note(advances, state) { load($0, for: $1) == .cached }
-        for advance in advances {
-            guard let command = state.endOfUnreadMark(by: advance) else { continue }
-            node.onCore { $0.leaders.proposeQuietly(command, partition: self.id) }
+        for advance in advances where advance.device == .reader {
+            // A conversation that is still missing is heavy, or its reader has loaded too much lately.
+            withCached(StateRequest(conversations: [advance.conversation]), for: advance.user, failed: { _ in }) {
+                guard let command = $0.state.endOfUnreadMark(by: advance) else { return }
+                $0.node.onCore { [id = $0.id] in $0.leaders.proposeQuietly(command, partition: id) }
+            }
         }
         hurry(for: advances)
         scheduleCursorCommit()
