@@ -28,3 +28,13 @@ for (const [sdk, message] of Object.entries(streamedMessages)) {
     assert.deepEqual(excepted('coffee', true), [false])
   })
 }
+
+test('a former member may lack messages only in a group that they can browse, and may have no others', () => {
+  const messages = seqs => seqs.map(seq => ({ seq }))
+  const compare = (isBrowsable, seqs) => differences(
+    { conversations: [], followed: [], chats: { tea: { left: true, isBrowsable, messages: messages([1, 2]) } } },
+    { chats: { tea: { messages: messages(seqs) } } }, true, 'swift').filter(found => found.startsWith('tea'))
+  assert.deepEqual(compare(true, [1]), [])
+  assert.match(compare(true, [1, 3]).join(), /has the message 3/)
+  assert.match(compare(false, [1]).join(), /has the messages/)
+})

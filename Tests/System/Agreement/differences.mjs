@@ -62,7 +62,7 @@ export function differences(everything, shown, wasMember, sdk) {
     const expected = chat?.isMainLine ? { ...whole, messages: whole.mainLine } : whole
     if (expected.summary) found.push(...listed(id, expected, chat, shown), ...threads(id, expected, chat))
     else if (expected.left && wasMember) found.push(...former(id, expected, chat))
-    else if (chat || expected.messages.length > 0) found.push(...timeline(id, expected.messages, chat?.messages ?? []))
+    else if (chat || expected.messages.length > 0) found.push(...unlisted(id, expected, chat?.messages ?? []))
   }
   return found
 }
@@ -92,11 +92,18 @@ function threads(id, expected, chat) {
   })
 }
 
-function former(id, { clearedTo, messages }, chat) {
+function former(id, expected, chat) {
   if (!chat) return []
   const counts = { unread: 0, mentions: 0, threadUnread: 0, threadMentions: 0, totalUnread: 0 }
-  const summary = chat.summary ? fields(id, { ...counts, clearedTo }, chat.summary) : []
-  return [...summary, ...timeline(id, messages, chat.messages)]
+  const summary = chat.summary ? fields(id, { ...counts, clearedTo: expected.clearedTo }, chat.summary) : []
+  return [...summary, ...unlisted(id, expected, chat.messages)]
+}
+
+/** The node gives a former member all of an open group that shows its history, but tells their devices of no change. */
+function unlisted(id, { isBrowsable, messages }, shown) {
+  if (!isBrowsable) return timeline(id, messages, shown)
+  return shown.filter(({ seq }) => !messages.some(each => each.seq === seq))
+    .map(({ seq }) => `${id} has the message ${seq}, and the node does not`)
 }
 
 function timeline(id, expected, shown) {

@@ -112,7 +112,8 @@ export class User {
 
   async #unlisted(id, there, blocked) {
     const { left, cleared_to: clearedTo } = await this.call('GET', `/conversations/${id}/me`)
-    return { left, clearedTo, messages: there.map(message => this.#message(message, blocked)) }
+    const isBrowsable = (await this.call('GET', `/directory/${id}`).catch(unlessStranger))?.readable
+    return { left, clearedTo, isBrowsable, messages: there.map(message => this.#message(message, blocked)) }
   }
 
   #message(message, blocked) {
