@@ -18,11 +18,11 @@ const derived = (what, told, worked) =>
 
 /** Where the node's list disagrees with its own history. */
 export function contradictions({ chats, followed }) {
-  return Object.entries(chats).flatMap(([id, { summary, byHistory, left, messages, ...more }]) => [
+  return Object.entries(chats).flatMap(([id, { summary, byHistory, left, isBrowsable, messages, ...more }]) => [
     ...(summary ? derived(`${id}, by its history`, summary, byHistory) : []),
     ...(more.isLiftedWrongly ? [`${id} is lifted by a reply in a thread that is not followed`] : []),
     ...(summary ? ofThreads(id, summary, more, followed.filter(({ chat }) => chat === id)) : []),
-    ...(left && messages.some(({ streaming }) => streaming) ? [`${id} is left, and still streams`] : []),
+    ...(left && !isBrowsable && messages.some(({ streaming }) => streaming) ? [`${id} is left, and still streams`] : []),
   ])
 }
 

@@ -112,8 +112,11 @@ export class User {
 
   async #unlisted(id, there, blocked) {
     const { left, cleared_to: clearedTo } = await this.call('GET', `/conversations/${id}/me`)
-    const isBrowsable = (await this.call('GET', `/directory/${id}`).catch(unlessStranger))?.readable
-    return { left, clearedTo, isBrowsable, messages: there.map(message => this.#message(message, blocked)) }
+    // The directory is forbidden to guests, who cannot browse.
+    const listing = await this.call('GET', `/directory/${id}`)
+      .catch(error => error.code === 'forbidden' ? undefined : unlessStranger(error))
+    const messages = there.map(message => this.#message(message, blocked))
+    return { left, clearedTo, isBrowsable: listing?.readable, messages }
   }
 
   #message(message, blocked) {
