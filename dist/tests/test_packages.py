@@ -56,8 +56,9 @@ class PackageTest(DeployTest):
         self.wait_for("systemctl is-active multi-user.target")
         self.assertEqual(self.shell("find /usr /opt -name 'libswift*'"), "")
 
-    def send_a_message(self):
-        self.shell("""
+    def send_a_message(self, directory="/"):
+        self.shell(f"""
+            cd {directory}
             for name in alice Straße; do roost users create --username $name --password long-enough-1; done
             roost login --username alice --password long-enough-1
             echo 'See you at the Café' | roost ws --user alice --to ＳＴＲＡＳＳＥ""")
@@ -89,7 +90,7 @@ class PackageTest(DeployTest):
         for port in 9001, 9002, 9003:
             self.wait_for(f"curl -f localhost:{port}/readyz")
         self.assertIn("<title>", self.shell("curl -sf --compressed localhost:8001"))
-        self.send_a_message()
+        self.send_a_message("/srv")
         self.expect_the_message()
         self.shell("roost certs init --ca ca; roost certs issue --ca ca --id node-1 --out tls")
         self.use_the_lab()

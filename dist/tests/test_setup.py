@@ -10,6 +10,7 @@ from machines import DEBIAN, REPOSITORY, Home, Internet, Machine
 from support import PATIENCE, DeployTest, needs, needs_namespaces
 
 SETUP = "roost setup --domain chat1.test --team 'Акме 株式会社'"
+OPEN_REGISTRATION = """sed -i 's/"nodes"/"auth": {"registration": "open"}, &/' /etc/roost/cluster.json"""
 
 
 @needs("certutil", "chromedriver", "debootstrap", "ip", "nft", "node", "pebble", "pgrep", "systemd-nspawn")
@@ -116,6 +117,7 @@ class SetupTest(DeployTest):
         self.expect_refusal(machine, SETUP, 69, "Caddy is not installed: run apt install caddy")
         machine.install_caddy()
         self.expect_refusal(machine, SETUP.replace("chat1", "typo"), 69, "typo.test does not resolve")
+        machine.shell(OPEN_REGISTRATION)
         self.expect_refusal(machine, "roost setup --domain chat1.test", 64, "anybody could sign up")
         for port in 443, 8001:
             machine.shell(f"systemd-run --unit other --socket-property ListenStream={port} cat")
@@ -140,6 +142,7 @@ class SetupTest(DeployTest):
 
     def test_a_node_that_is_in_use(self):
         machine = self.machine()
+        machine.shell(OPEN_REGISTRATION)
         machine.shell("""
             systemctl enable --now roost
             curl -sf --retry 60 --retry-delay 1 --retry-all-errors localhost:9001/readyz
