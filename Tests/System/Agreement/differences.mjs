@@ -22,7 +22,7 @@ export function contradictions({ chats, followed }) {
     ...(summary ? derived(`${id}, by its history`, summary, byHistory) : []),
     ...(more.isLiftedWrongly ? [`${id} is lifted by a reply in a thread that is not followed`] : []),
     ...(summary ? ofThreads(id, summary, more, followed.filter(({ chat }) => chat === id)) : []),
-    ...(left && !isBrowsable && messages.some(({ streaming }) => streaming) ? [`${id} is left, and still streams`] : []),
+    ...(left && !isBrowsable && messages.some(each => each.streaming) ? [`${id} is left, and still streams`] : []),
   ])
 }
 
