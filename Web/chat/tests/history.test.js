@@ -192,4 +192,26 @@ suite('reading back', { skip }, () => {
     await seeInView('roost-view', 'earlier 58.')
     await page.see('.view:has(.earlier[hidden])')
   })
+
+  test('older messages that failed to load are asked for again, although nothing else happens', async context => {
+    const chat = await scene.bob.createGroup({ name: 'Refused', people: [scene.cem.me.id] })
+    await chat.setRules({ history: 'all' })
+    await fill(chat, 'refused', 60)
+    await chat.addPeople([ann.me.id])
+    await page.seeInList('refused 59.')
+    const unblock = await page.block('*/messages?*')
+    context.after(unblock)
+    await scene.open('Refused')
+    await page.see('roost-message', 'refused 59.')
+    await page.run(() => {
+      const { chat } = $('roost-messages')
+      const loadOlder = chat.loadOlder.bind(chat)
+      globalThis.failures = 0
+      chat.loadOlder = () => loadOlder().finally(() => failures++)
+    })
+    // By then the receipts have arrived, whose drawing would load the messages too.
+    await page.until(() => failures >= 2)
+    await unblock()
+    await seeInView('roost-view', 'refused 58.')
+  })
 })

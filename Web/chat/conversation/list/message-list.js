@@ -344,8 +344,11 @@ export class MessageList extends Follower {
     const { chat } = this
     if (this.#loading === chat) return
     this.#loading = chat
-    await chat[which]().catch(() => new Promise(resolve => setTimeout(resolve, PAUSE_AFTER_FAILURE_MS)))
+    const hasFailed = await chat[which]().then(() => false, () => true)
+    if (hasFailed) await new Promise(resolve => setTimeout(resolve, PAUSE_AFTER_FAILURE_MS))
     if (this.#loading === chat) this.#loading = null
+    // The connection may have returned in the pause, when no drawing could load anything.
+    if (hasFailed && roost.status === 'online') this.redraw()
   }
 
   elementOf(message) { return message && [...this.#items.children].find(item => item.itemId === message.id) }
