@@ -22,15 +22,27 @@ struct Listener: Equatable {
     static func userIDs(on port: Int) -> Set<Int> { Set(sockets(on: [port]).map(\.user)) }
 
     private static func sockets(on ports: Set<Int>) -> [(port: Int, user: Int, inode: Substring)] {
-        let lines = ["tcp", "tcp6"].flatMap { text(of: "/proc/net/\($0)").split(separator: "\n") }
-        return lines.compactMap { line in
+        ["/proc/net/tcp", "/proc/net/tcp6"].flatMap(listeningLines).compactMap { line in
             // The columns are described in the kernel's Documentation/networking/proc_net_tcp.rst.
             let columns = line.split(separator: " ")
-            let listening = "0A"
-            guard columns.count > 9, columns[3] == listening, let port = Int(columns[1].suffix(4), radix: 16),
-                ports.contains(port), let user = Int(columns[7])
+            guard columns.count > 9, let port = Int(columns[1].suffix(4), radix: 16), ports.contains(port),
+                let user = Int(columns[7])
             else { return nil }
             return (port, user, columns[9])
+        }
+    }
+
+    /// A busy server has a line for each of its connections too, so the lines are filtered before they become strings.
+    private static func listeningLines(in path: String) -> [String] {
+        guard let file = fopen(path, "re") else { return [] }
+        defer { fclose(file) }
+        let listeningState = " 0A "
+        return withUnsafeTemporaryAllocation(of: CChar.self, capacity: 512) { buffer in
+            var lines: [String] = []
+            while let line = fgets(buffer.baseAddress, Int32(buffer.count), file) {
+                if strstr(line, listeningState) != nil { lines.append(String(cString: line)) }
+            }
+            return lines
         }
     }
 
