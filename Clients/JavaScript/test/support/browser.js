@@ -8,6 +8,15 @@ const driver = process.env.CHROMEDRIVER ?? '/usr/bin/chromedriver'
 export const skip = skipUnless(
   existsSync(driver), `no chromedriver at ${driver}: install chromium-driver, or name one in CHROMEDRIVER`)
 
+/**
+ * Chromium draws its toolbar and prepares its own pages even without a window, which takes a sixth of a test's CPU
+ * time. These arguments leave only the page, which is 1200 × 657 pixels large.
+ */
+export const HEADLESS = [
+  '--headless=new', '--no-sandbox', '--disable-gpu', '--kiosk', '--screen-info={1200x713}',
+  '--disable-features=InitialWebUI,WebUIOmniboxPopup,WebUIOmniboxAimPopup,SpareRendererForSitePerProcess',
+]
+
 /** Chromium without a window, driven over WebDriver (https://www.w3.org/TR/webdriver2/). */
 export class Browser {
   /** @param {number} port @param {string[]} more arguments for Chromium */
@@ -18,7 +27,7 @@ export class Browser {
       if (ready) break
       await new Promise(resolve => setTimeout(resolve, 50))
     }
-    const args = ['--headless=new', '--no-sandbox', '--disable-gpu', ...more]
+    const args = [...HEADLESS, ...more]
     const { sessionId } = await browser.#call('POST', '/session', {
       capabilities: { alwaysMatch: { browserName: 'chrome', 'goog:chromeOptions': { args } } },
     })

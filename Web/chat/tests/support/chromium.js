@@ -1,5 +1,7 @@
+import { HEADLESS } from '../../../../Clients/JavaScript/test/support/browser.js'
+
 const ARGUMENTS = [
-  '--headless=new', '--no-sandbox', '--disable-gpu', '--remote-debugging-pipe', '--window-size=1200,800',
+  ...HEADLESS, '--remote-debugging-pipe',
   '--use-fake-device-for-media-stream', '--use-fake-ui-for-media-stream', '--allow-loopback-in-peer-connection',
   // A name for this machine at which a page is as insecure as at any plain-HTTP address.
   '--host-resolver-rules=MAP roost.test 127.0.0.1',
