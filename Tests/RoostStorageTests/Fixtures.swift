@@ -23,10 +23,13 @@ final class TemporaryDirectory {
         let mark = Data(mark.utf8)
         var numbers: Set<Int> = []
         for name in try FileManager.default.contentsOfDirectory(atPath: path) {
-            var bytes = try Data(contentsOf: URL(fileURLWithPath: path(name)))
-            while let found = bytes.range(of: mark) {
-                bytes = bytes[found.upperBound...]
-                if let number = Int(String(decoding: bytes.prefix(5), as: UTF8.self)) { numbers.insert(number) }
+            // `Data` would copy the rest of the file for each search.
+            let bytes = try NSData(contentsOfFile: path(name), options: [])
+            var start = 0
+            while let found = Range(bytes.range(of: mark, in: NSRange(start..<bytes.length))) {
+                start = found.upperBound
+                let digits = bytes.subdata(with: NSRange(start..<min(start + 5, bytes.length)))
+                if let number = Int(String(decoding: digits, as: UTF8.self)) { numbers.insert(number) }
             }
         }
         return numbers

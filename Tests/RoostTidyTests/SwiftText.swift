@@ -81,6 +81,8 @@ struct SwiftText {
     }
 
     private mutating func stepCode() {
+        // Only `"`, `#`, `(`, `)` and `/` change the mode, so spaces and all bytes above `/` can skip the checks.
+        if bytes[at] == 0x20 || bytes[at] > 0x2F { return codeLine.append(bytes[at]) }
         if has("//") { return modes.append(.lineComment) }
         if has("/*") {
             at += 1
