@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
+import { HEADLESS } from './headless.js'
 import { skipUnless } from './skip.js'
 
 const driver = process.env.CHROMEDRIVER ?? '/usr/bin/chromedriver'
@@ -7,15 +8,6 @@ const driver = process.env.CHROMEDRIVER ?? '/usr/bin/chromedriver'
 /** For `test(name, { skip }, …)`: why there can be no browser here. */
 export const skip = skipUnless(
   existsSync(driver), `no chromedriver at ${driver}: install chromium-driver, or name one in CHROMEDRIVER`)
-
-/**
- * Chromium draws its toolbar and prepares its own pages even without a window, which takes a sixth of a test's CPU
- * time. These arguments leave only the page, which is 1200 × 657 pixels large.
- */
-export const HEADLESS = [
-  '--headless=new', '--no-sandbox', '--disable-gpu', '--kiosk', '--screen-info={1200x713}',
-  '--disable-features=InitialWebUI,WebUIOmniboxPopup,WebUIOmniboxAimPopup,SpareRendererForSitePerProcess',
-]
 
 /** Chromium without a window, driven over WebDriver (https://www.w3.org/TR/webdriver2/). */
 export class Browser {

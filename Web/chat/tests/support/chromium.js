@@ -1,4 +1,4 @@
-import { HEADLESS } from '../../../../Clients/JavaScript/test/support/browser.js'
+import { HEADLESS } from '../../../../Clients/JavaScript/test/support/headless.js'
 
 const ARGUMENTS = [
   ...HEADLESS, '--remote-debugging-pipe',
